@@ -67,6 +67,9 @@ QUICK := . ./test/compare ./analyzers/... ./internal/base/... ./internal/know/..
 	./internal/run/answers ./internal/run/baseline ./internal/compare/changes ./internal/compare/match ./internal/compare/repair \
 	./internal/run/settings ./internal/cli/report
 
+# The packages of deliverytest that need no server.
+PURE := ./internal/step ./internal/fault ./internal/plan ./internal/idle ./internal/judge ./internal/result
+
 # The compiler and the analyses are faster with fewer collections.
 CHECKS := setup build test test-quick test-main test-race test-module test-windows test-latest-go release lint
 $(CHECKS): export GOGC ?= 800
@@ -82,6 +85,7 @@ NOT_RACED := ^TestWholeSketches$$|^TestCompare$$|^TestChanges$$|^TestRepairs$$|^
 # The quick suite needs only Go.
 test:
 	$(GO) test -vet=off -timeout 60m -short -skip '$(MANUAL)' $(ARGS) $(QUICK)
+	$(GO) -C deliverytest test -vet=off $(ARGS) $(PURE)
 	@echo "make test-all also runs the other tests: those of the front end, the command and its fixes, and those with servers."
 
 # Without the variable, test/delivery and test/proof make only a sample of their runs.

@@ -115,5 +115,6 @@
 // If DELIVERYTEST_POSTGRES holds a URL, the tests use that server. The role
 // needs only CREATEDB: each run has a database of its own, and no other is
 // written. Otherwise they start a temporary server from the installed
-// binaries, which ends with the test program. With -short, they are skipped.
+// binaries, which ends with the test program. A test without Setup that never
+// calls [Process.URL] needs neither. With -short, all are skipped.
 package deliverytest

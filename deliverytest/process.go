@@ -3,96 +3,30 @@ package deliverytest
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"strings"
-	"sync"
-	"time"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/broker"
-	"github.com/deliverylint/deliverylint/deliverytest/internal/command"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/engine"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/postgres"
-	"github.com/deliverylint/deliverylint/deliverytest/internal/result"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
 )
 
 // A Process is one instance of the service, from its start to its crash or the end of the run.
 type Process struct {
-	brokerHandle
-	run    *run
-	name   string // a letter
-	proxy  *postgres.Proxy
-	ctx    context.Context
-	cancel context.CancelFunc
-	handle Handler[int]
-	// isStandby is set for the second process of a race between programs.
-	isStandby bool
-	// letOthersStart ends its exclusive use of Start.
-	letOthersStart func()
-
-	// The fields below are guarded by run.mu.
-	relay    func(context.Context) error
-	cleanups []func()
-	phase    phase
-	// work is what it is doing, or has done last.
-	work *work
-	// sessions counts the outstanding requests of each database session that has any.
-	sessions map[postgres.PID]int
-	hasURL   bool
-	links    []*broker.Link
-	// busy counts the steps that are under way. stirs counts all that it has done, and stirred is the time of the latest.
-	busy, stirs int
-	stirred     time.Time
-	// settled is the value of stirs when its messages were last found to be settled.
-	settled int
-	// missing is what the run is waiting for it to do.
-	missing string
-	programState
+	handle
+	process  *engine.Process
+	database *step.Product
 }
 
-// programState is the part of a process that only programs need.
-type programState struct {
-	commands []*command.Command
-	reserved []*command.Port
-	// ports holds those on which the commands serve.
-	ports []int
-	// ownConnections counts the connections that the test has made in Start.
-	ownConnections map[*broker.Link]int64
-	// asked holds the function for the answer to the latest statement of each session.
-	asked        map[postgres.PID]func(postgres.Answer)
-	transactions map[postgres.PID]transaction
-	// rounds has an entry for the shape of each statement that it has made, and that is no step.
-	rounds map[string]round
-	// isHeld reports whether a routine has had to wait for the race to begin.
-	isHeld bool
-	// expired is the last time that its messages were taken from it.
-	expired time.Time
-}
-
-// A phase is a part of the life of a process.
-type phase int
-
-const (
-	starting phase = iota // its statements are no steps
-	idle
-	working
-	ended
-)
+// handle lets Process embed a handle without exporting a field.
+type handle = step.Handle
 
 // URL returns the address of the run's database, in the form
 // postgres://USER:PASSWORD@127.0.0.1:PORT/NAME?sslmode=disable. Only this process may use it.
-func (p *Process) URL() string {
-	p.run.mu.Lock()
-	defer p.run.mu.Unlock()
-	p.hasURL = true
-	return p.proxy.URL()
-}
+func (p *Process) URL() string { return postgres.URL(p.process.Attach(p.database)) }
 
 // Cleanup registers a function to call when the process has ended, such as one that closes its pool.
-func (p *Process) Cleanup(f func()) {
-	p.run.mu.Lock()
-	defer p.run.mu.Unlock()
-	p.cleanups = append(p.cleanups, f)
-}
+func (p *Process) Cleanup(f func()) { p.process.Cleanup(f) }
 
 // Relay registers one round of the service's outbox relay, or of another worker
 // that handles stored rows. The function must return when it has handled one
@@ -101,11 +35,7 @@ func (p *Process) Cleanup(f func()) {
 // After each message it is called until a round does nothing. Its steps get
 // faults too, and the relays of two replicas race. If rows are left after a
 // fault, stored times are moved back by an hour, so that leases and backoffs end.
-func (p *Process) Relay(round func(ctx context.Context) error) {
-	p.run.mu.Lock()
-	defer p.run.mu.Unlock()
-	p.relay = round
-}
+func (p *Process) Relay(round func(ctx context.Context) error) { p.process.Relay(round) }
 
 // Publish is a step that adds a message to the result. Call it from the fake of
 // anything that cannot be taken back: a publisher, a mailer, a payment client.
@@ -113,43 +43,14 @@ func (p *Process) Relay(round func(ctx context.Context) error) {
 //
 // body is a string, a []byte, or a value that [json.Marshal] accepts. To have
 // the key or headers of a message compared, pass them in a struct with the payload.
-func (p *Process) Publish(topic string, body any) error {
-	row, err := result.Message(body)
-	if err != nil {
-		p.run.giveUp(misuse, fmt.Sprintf("the message to %s cannot be encoded: %v", topic, err))
-		return err
-	}
-	name := "publish " + topic
-	return p.step(step{server: "the broker", name: name, text: name, isPublish: true}, func() error {
-		p.run.mu.Lock()
-		defer p.run.mu.Unlock()
-		p.run.fault.hasRivalPublished = p.run.fault.hasRivalPublished || p.isStandby
-		p.run.published = append(p.run.published, result.Entry{Source: result.Topic + topic, Row: row})
-		return nil
-	})
-}
+func (p *Process) Publish(topic string, body any) error { return p.process.Publish(topic, body) }
 
 // Step makes call a step, such as a request to a cache. It returns the error of
 // call, or an injected one without calling it. The first word of name is the
 // server: an outage at "redis SETNX" also fails "redis DEL".
 func (p *Process) Step(name string, call func() error) error {
 	server, _, _ := strings.Cut(name, " ")
-	return p.step(step{server: server, name: name, text: name}, call)
-}
-
-var (
-	errInjected = errors.New(postgres.InjectedFailure)
-	errEnded    = errors.New("deliverytest: the process has ended")
-)
-
-func (p *Process) step(s step, call func() error) error {
-	switch p.run.admit(p, s) {
-	case postgres.Fail:
-		return errInjected
-	case postgres.Cut:
-		return errEnded
-	}
-	return call()
+	return p.process.Step(step.Step{Server: server, Name: name, Text: name}, call)
 }
 
 // State returns data that lives outside the database and outlasts a crash, such
@@ -159,29 +60,46 @@ func (p *Process) step(s step, call func() error) error {
 //
 // Wrap each access in [Process.Step], or a process that has crashed can still make it.
 func State[T, V any](p *Process, name string, create func() T, read func(T) V) T {
-	r := p.run
-	r.mu.Lock()
-	if r.states[name] == nil {
-		r.states[name] = new(state)
-	}
-	s := r.states[name]
-	r.mu.Unlock()
-	s.once.Do(func() {
+	stored := p.process.State(name, func() (any, func() ([]byte, error)) {
 		value := create()
-		r.mu.Lock()
-		defer r.mu.Unlock()
-		s.value, s.encode = value, func() ([]byte, error) { return json.Marshal(read(value)) }
+		return value, func() ([]byte, error) { return json.Marshal(read(value)) }
 	})
-	value, ok := s.value.(T)
+	value, ok := stored.(T)
 	if !ok {
-		panic(fmt.Sprintf("deliverytest: the state %q has the type %T, and not %T", name, s.value, value))
+		panic(fmt.Sprintf("deliverytest: the state %q has the type %T, and not %T", name, stored, value))
 	}
 	return value
 }
 
-// A state is the value of one name in the calls of [State].
-type state struct {
-	once   sync.Once
-	value  any
-	encode func() ([]byte, error)
+// A Program is a command for [Process.Run].
+type Program struct {
+	// Path names the directory of a main package, which is built once, or a binary.
+	// It is absolute, or relative to the directory of the test.
+	Path string
+	// Args holds its arguments, without the name of the command.
+	Args []string
+	// Env is its whole environment, in the form NAME=VALUE. It inherits nothing.
+	Env []string
+	// Dir is its working directory. The default is the root of the
+	// module that it was built from, or else the directory of the test.
+	Dir string
+	// Port is the TCP port on which it serves at 127.0.0.1, if any. Unless that
+	// comes from [Process.FreePort], one process runs at a time, and no race is tried.
+	Port int
 }
+
+// Run starts a program as a part of p. Call it in Start. A crash kills the
+// program, and one that exits after a fault is started again.
+//
+// Run returns when the program has started: it accepts connections on its Port,
+// or, without one, has subscribed to a broker or polls the database. If it
+// creates its own tables, Start can then insert the rows that are missing.
+//
+// The Handler gives the program its work: it is the Sender of a broker, or makes a
+// request. The test then waits until each message is acknowledged, and each relay
+// has found nothing to do. Call Run again for a relay that is a command of its own.
+func (p *Process) Run(program Program) error { return p.process.Run(engine.Command(program)) }
+
+// FreePort returns a TCP port for the program of p to listen on. Each call returns another.
+// Pass it to the program, and name the one on which that takes requests in [Program.Port].
+func (p *Process) FreePort() int { return p.process.FreePort() }

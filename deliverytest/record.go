@@ -12,8 +12,9 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
+	"github.com/deliverylint/deliverylint/deliverytest/internal/engine"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/plan"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/result"
 )
 
@@ -31,7 +32,7 @@ var (
 )
 
 // claimFile returns the name of the recorded file for a question of t, relative to its package.
-func claimFile(t *testing.T, q question) (string, error) {
+func claimFile(t *testing.T, q plan.Question) (string, error) {
 	name := filepath.Join("testdata", "deliverytest", notInFileName.ReplaceAllString(t.Name(), "_")+"."+string(q)+".json")
 	if _, isTaken := filesInUse.LoadOrStore(name, true); isTaken {
 		return "", fmt.Errorf("a second call of %s would have the same recorded file; put each into a subtest of its own", q)
@@ -41,14 +42,10 @@ func claimFile(t *testing.T, q question) (string, error) {
 }
 
 // compareWithFile returns an error unless the file has the undisturbed result. If the environment asks for it, it writes the file.
-func (u *suite) compareWithFile(t *testing.T) (note string, err error) {
-	name := u.recorded
-	path, final := filepath.Join(packageDir, name), u.results[len(u.messages)]
-	record := func(r result.Result) *result.File {
-		return u.masks.Record(r, u.template.rows, u.ignored, strings.Join(u.messages, "\n"))
-	}
+func compareWithFile(t *testing.T, test *engine.Test, name string) (note string, err error) {
+	path, final, record := filepath.Join(packageDir, name), test.Result(), test.Record
 	if isRecording() {
-		if err := errors.Join(u.learnSetup(), os.MkdirAll(filepath.Dir(path), 0o777)); err != nil {
+		if err := errors.Join(test.LearnSetup(), os.MkdirAll(filepath.Dir(path), 0o777)); err != nil {
 			return "", err
 		}
 		return "recorded " + name, os.WriteFile(path, record(final).Encode(), 0o666)
@@ -67,15 +64,15 @@ func (u *suite) compareWithFile(t *testing.T) (note string, err error) {
 	}
 	isUnknown := recorded.Unknown()
 	known := final.Without(isUnknown)
-	differences := recorded.Diff(record(known), u.ignored)
+	differences := recorded.Diff(record(known), test.Ignores)
 	if len(differences) > 0 {
-		if err := u.learnSetup(); err != nil {
+		if err := test.LearnSetup(); err != nil {
 			return "", err
 		}
-		differences = recorded.Diff(record(known), u.ignored)
+		differences = recorded.Diff(record(known), test.Ignores)
 	}
 	if len(differences) == 0 {
-		if added := slices.DeleteFunc(final.Without(u.ignored).Sources(), func(s string) bool { return !isUnknown(s, "") }); len(added) > 0 {
+		if added := slices.DeleteFunc(final.Without(test.Ignores).Sources(), func(s string) bool { return !isUnknown(s, "") }); len(added) > 0 {
 			note = fmt.Sprintf("%s is older than these tables, and does not cover them: %s", name, strings.Join(added, ", "))
 		}
 		return note, nil
@@ -88,27 +85,17 @@ func (u *suite) compareWithFile(t *testing.T) (note string, err error) {
 		name, strings.Join(texts, "\nand "), command)
 }
 
-// hasRecordedMessages reports whether the recorded file shows a publish. Its errors are reported later.
-func (u *suite) hasRecordedMessages() bool {
-	data, err := os.ReadFile(filepath.Join(packageDir, u.recorded))
+// hasRecordedMessages reports whether the named file shows a publish. Its errors are reported later.
+func hasRecordedMessages(name string, ignored result.Filter) bool {
+	data, err := os.ReadFile(filepath.Join(packageDir, name))
 	if err != nil || isRecording() {
 		return false
 	}
-	recorded, err := result.Decode(u.recorded, data)
-	return err == nil && recorded.HasMessages(u.ignored)
+	recorded, err := result.Decode(name, data)
+	return err == nil && recorded.HasMessages(ignored)
 }
 
 func isRecording() bool {
 	isAsked, _ := strconv.ParseBool(os.Getenv(recordVariable))
 	return isAsked
-}
-
-// learnSetup runs Setup again, and masks the values that it generates. They are the same in all runs of a test, but not in the next test.
-func (u *suite) learnSetup() error {
-	other, err := u.newTemplate()
-	if err != nil {
-		return err
-	}
-	time.Sleep(time.Until(u.ended.Add(time.Second))) // so that a clock in any format differs too
-	return u.learn(other)
 }

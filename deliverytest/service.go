@@ -3,9 +3,15 @@ package deliverytest
 import (
 	"context"
 	"database/sql"
+	"fmt"
+	"path/filepath"
+	"runtime"
 	"slices"
 	"testing"
 	"time"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/judge"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/plan"
 )
 
 // A Handler handles one message or request. It returns nil if the service would
@@ -60,7 +66,7 @@ type Service[M any] struct {
 	// is 12 for a function, and 6 for a program, whose backoff the test must wait out.
 	Attempts int
 
-	accepted []acceptance
+	accepted []judge.Acceptance
 }
 
 // Messages checks that each message takes effect exactly once:
@@ -80,7 +86,7 @@ type Service[M any] struct {
 // failure, unless the test accepts "copies of TOPIC".
 func (s Service[M]) Messages(t *testing.T, messages ...M) {
 	t.Helper()
-	s.spec(messagesOnce, messages).test(t)
+	s.test(t, plan.Messages, messages)
 }
 
 // Requests checks that a request which succeeds has all of its effects, and
@@ -88,7 +94,7 @@ func (s Service[M]) Messages(t *testing.T, messages ...M) {
 // publishes. The faults are those of [Service.Messages], but nothing comes again.
 func (s Service[M]) Requests(t *testing.T, requests ...M) {
 	t.Helper()
-	s.spec(wholeRequests, requests).test(t)
+	s.test(t, plan.Requests, requests)
 }
 
 // AnyOrder checks that two to four messages end alike in each order, and if
@@ -96,7 +102,7 @@ func (s Service[M]) Requests(t *testing.T, requests ...M) {
 // that fails comes again after the others.
 func (s Service[M]) AnyOrder(t *testing.T, messages ...M) {
 	t.Helper()
-	s.spec(anyOrder, messages).test(t)
+	s.test(t, plan.AnyOrder, messages)
 }
 
 // Late checks that a message changes and publishes nothing if a later one has
@@ -105,7 +111,7 @@ func (s Service[M]) AnyOrder(t *testing.T, messages ...M) {
 // that is named like an inbox.
 func (s Service[M]) Late(t *testing.T, messages ...M) {
 	t.Helper()
-	s.spec(lateIsIgnored, messages).test(t)
+	s.test(t, plan.Late, messages)
 }
 
 // Accept returns a copy of s that tolerates one known failure, for the given
@@ -121,25 +127,7 @@ func (s Service[M]) Late(t *testing.T, messages ...M) {
 // The word "fault" stands for "crash", "failure" and "outage" together.
 // Everything else is still checked. The test fails if no run needs the acceptance.
 func (s Service[M]) Accept(what, reason string) Service[M] {
-	s.accepted = append(slices.Clip(s.accepted), acceptance{what: what, reason: reason, at: callerOfCaller()})
+	_, file, line, _ := runtime.Caller(1)
+	s.accepted = append(slices.Clip(s.accepted), judge.Acceptance{What: what, Reason: reason, At: fmt.Sprintf("%s:%d", filepath.Base(file), line)})
 	return s
-}
-
-// spec hides the type of the messages, which the rest of the package knows by their index.
-func (s Service[M]) spec(q question, messages []M) *spec {
-	sp := &spec{question: q, setup: s.Setup, ignore: s.Ignore, deadLetters: s.DeadLetters, timeout: s.Timeout, attempts: s.Attempts, accepted: s.accepted}
-	for _, m := range messages {
-		sp.messages = append(sp.messages, describe(m))
-	}
-	if s.Start == nil {
-		return sp
-	}
-	sp.start = func(p *Process) (Handler[int], error) {
-		handle, err := s.Start(p)
-		if err != nil || handle == nil {
-			return nil, err
-		}
-		return func(ctx context.Context, i int) error { return handle(ctx, messages[i]) }, nil
-	}
-	return sp
 }

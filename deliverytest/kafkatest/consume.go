@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
 )
 
 // This file follows the requests of a consumer.
@@ -82,11 +84,11 @@ func (c *client) commit(x *exchange, request *kmsg.OffsetCommitRequest) ([]byte,
 		}
 	}
 	c.mu.Unlock()
-	if isAck && !c.gate.Acknowledge("commits the offset", "") {
+	if isAck && !step.Acknowledge(c.gate, "commits the offset", "") {
 		return nil, net.ErrClosed
 	}
 	for _, topic := range own {
-		if !c.gate.Acknowledge("commits the offset in "+topic, topic) {
+		if !step.Acknowledge(c.gate, "commits the offset in "+topic, topic) {
 			return nil, net.ErrClosed
 		}
 	}

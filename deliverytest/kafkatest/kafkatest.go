@@ -20,18 +20,18 @@ import (
 	"context"
 
 	"github.com/deliverylint/deliverylint/deliverytest"
-	"github.com/deliverylint/deliverylint/deliverytest/internal/broker"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
 )
 
-var kind = &broker.Kind{Name: "Kafka", Open: open}
+var product = &step.Product{Name: "Kafka", Open: open}
 
 // Addr returns the address of the broker for p, in the form 127.0.0.1:PORT. Call it in Start.
 //
 // It creates the given topics. Others are created when a client asks for them,
 // but the Writer of kafka-go does not ask, so list those that it writes to.
 func Addr(p *deliverytest.Process, topics ...string) string {
-	host := broker.HostOf(p)
-	c, addr := host.Attach(kind)
+	host := step.HostOf(p)
+	c, addr := host.Attach(product)
 	if c != nil {
 		if err := c.(*client).createTopics(topics); err != nil {
 			host.Refuse(err.Error())
@@ -52,9 +52,9 @@ type Message struct {
 // Sender returns the handler for a program that consumes from Kafka. Call it in Start.
 // The handler waits until the program reads the topic, and then produces the message.
 func Sender(p *deliverytest.Process) deliverytest.Handler[Message] {
-	host := broker.HostOf(p)
-	c, _ := host.Attach(kind)
+	host := step.HostOf(p)
+	c, _ := host.Attach(product)
 	return func(ctx context.Context, m Message) error {
-		return host.Send(broker.Delivery{Log: m.Topic, Key: m.Key, Try: func() (string, error) { return c.(*client).send(m) }})
+		return host.Send(step.Delivery{Log: m.Topic, Key: m.Key, Try: func() (string, error) { return c.(*client).send(m) }})
 	}
 }

@@ -1,6 +1,7 @@
 package kafkatest
 
 import (
+	"cmp"
 	"fmt"
 	"net"
 	"regexp"
@@ -10,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/broker"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
 )
 
 // This file makes a step of each record in a request. How a client batches them depends on time,
@@ -18,9 +19,9 @@ import (
 
 // A publish is a record of a request.
 type publish struct {
-	broker.Message
-	done    func(broker.Outcome)
-	outcome broker.Outcome
+	step.Message
+	after   step.After
+	outcome step.Outcome
 }
 
 func (c *client) produce(x *exchange, request *kmsg.ProduceRequest) ([]byte, error) {
@@ -30,25 +31,29 @@ func (c *client) produce(x *exchange, request *kmsg.ProduceRequest) ([]byte, err
 		return nil, err
 	}
 	acks := request.Acks
-	risk := map[int16]broker.Risk{0: broker.Unconfirmed, 1: broker.Transient}[acks] // with 1, only the leader has it
-	verdict := broker.Pass
-	for i := 0; i < len(publishes) && verdict == broker.Pass; i++ {
-		p := publishes[i]
-		verdict, p.done = c.gate.Publish(p.Message, risk)
-		defer func() { p.done(p.outcome) }()
+	risk := map[int16]step.Risk{0: step.Unconfirmed, 1: step.Transient}[acks] // with 1, only the leader has it
+	verdict := step.Pass
+	for i := 0; i < len(publishes) && verdict == step.Pass; i++ {
+		verdict, publishes[i].after = c.gate.Before(step.Publishing(publishes[i].Message, risk))
 	}
 	var answer []byte
-	switch verdict {
-	case broker.Cut:
-		return nil, net.ErrClosed
-	case broker.Fail:
-		answer = pretend(x, request, kerr.UnknownServerError.Code) // no client retries this, so it reaches the service
-	case broker.Pass:
+	if verdict == step.Pass {
 		if acks == 0 { // the test needs to know when it is stored
 			request.Acks = 1
 		}
 		answer, err = edit(x, func(r *kmsg.ProduceResponse) { c.noteStored(r, publishes) })
-	default:
+	}
+	for _, p := range publishes {
+		if p.after != nil {
+			verdict = cmp.Or(p.after(step.Answer{Outcome: p.outcome}), verdict)
+		}
+	}
+	switch verdict {
+	case step.Cut:
+		return nil, net.ErrClosed
+	case step.Fail:
+		answer = pretend(x, request, kerr.UnknownServerError.Code) // no client retries this, so it reaches the service
+	case step.Lose, step.Misroute:
 		answer = pretend(x, request, 0)
 	}
 	if acks == 0 {
@@ -74,7 +79,7 @@ func (c *client) decode(request *kmsg.ProduceRequest) (publishes []*publish, err
 				return nil, fmt.Errorf("%s: %w", topic, batch.Err)
 			}
 			for _, record := range batch.Records {
-				m := broker.Message{Topic: topic, Key: string(record.Key), Body: record.Value}
+				m := step.Message{Topic: topic, Key: string(record.Key), Body: record.Value}
 				if i := slices.IndexFunc(record.Headers, func(h kgo.RecordHeader) bool { return idHeader.MatchString(h.Key) }); i >= 0 {
 					m.ID = string(record.Headers[i].Value)
 				}
@@ -99,7 +104,7 @@ func (c *client) noteStored(response *kmsg.ProduceResponse, publishes []*publish
 				}
 				// An idempotent producer that tries again is told the offsets of its first attempt.
 				if at := (position{topic, offset}); !c.isStored[at] {
-					p.outcome, c.isStored[at] = broker.Stored, true
+					p.outcome, c.isStored[at] = step.Stored, true
 				}
 				offset++
 				c.ends[topic] = max(c.ends[topic], offset)
@@ -108,7 +113,7 @@ func (c *client) noteStored(response *kmsg.ProduceResponse, publishes []*publish
 	}
 }
 
-// pretend returns an answer with an error code, which may be 0, to a request that kfake does not get.
+// pretend returns an answer with an error code, which may be 0, in place of that of kfake.
 func pretend(x *exchange, request *kmsg.ProduceRequest, code int16) []byte {
 	response := request.ResponseKind().(*kmsg.ProduceResponse)
 	for _, t := range request.Topics {

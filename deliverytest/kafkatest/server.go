@@ -14,7 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/broker"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
 )
 
 // patience limits each request of the test itself.
@@ -47,7 +47,7 @@ type position struct {
 	offset int64
 }
 
-func open() (broker.Server, error) {
+func open() (step.Server, error) {
 	s := &server{
 		door: &door{conns: make(chan net.Conn), closed: make(chan struct{})},
 		ends: map[string]int64{}, isFed: map[string]bool{}, isStored: map[position]bool{},
@@ -69,11 +69,9 @@ func open() (broker.Server, error) {
 	return s, nil
 }
 
-func (s *server) Connect(gate broker.Gate, addr *net.TCPAddr) broker.Client {
+func (s *server) Connect(gate step.Gate, addr *net.TCPAddr) step.Client {
 	return &client{server: s, gate: gate, addr: addr, fetched: map[string]int64{}, members: map[member]bool{}}
 }
-
-func (s *server) DeadLetters() (int, error) { return 0, nil }
 
 func (s *server) Close() error {
 	s.admin.Close()

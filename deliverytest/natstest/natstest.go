@@ -20,14 +20,14 @@ import (
 	"context"
 
 	"github.com/deliverylint/deliverylint/deliverytest"
-	"github.com/deliverylint/deliverylint/deliverytest/internal/broker"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
 )
 
-var kind = &broker.Kind{Name: "NATS", Open: open}
+var product = &step.Product{Name: "NATS", Open: open}
 
 // URL returns the address of the server for p, in the form nats://127.0.0.1:PORT. Call it in Start.
 func URL(p *deliverytest.Process) string {
-	_, addr := broker.HostOf(p).Attach(kind)
+	_, addr := step.HostOf(p).Attach(product)
 	return "nats://" + addr
 }
 
@@ -42,9 +42,9 @@ type Message struct {
 // Sender returns the handler for a program that consumes from NATS. Call it in Start.
 // The handler waits until the program has subscribed to the subject, and then publishes the message.
 func Sender(p *deliverytest.Process) deliverytest.Handler[Message] {
-	host := broker.HostOf(p)
-	c, _ := host.Attach(kind)
+	host := step.HostOf(p)
+	c, _ := host.Attach(product)
 	return func(ctx context.Context, m Message) error {
-		return host.Send(broker.Delivery{Try: func() (string, error) { return c.(*client).send(m) }})
+		return host.Send(step.Delivery{Try: func() (string, error) { return c.(*client).send(m) }})
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 	"net"
 	"regexp"
@@ -19,8 +20,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/broker"
-	"github.com/deliverylint/deliverylint/deliverytest/internal/postgres"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
 )
 
 // This file carries a connection to the server.
@@ -32,7 +32,7 @@ type connection struct {
 
 	awaitedMu sync.Mutex
 	// awaited holds the publishes that a stream has yet to answer, by the subject for that answer.
-	awaited map[string]func(broker.Outcome)
+	awaited map[string]step.After
 }
 
 // An operation is a line of the protocol, with the message that follows some.
@@ -81,7 +81,7 @@ func (c *client) Serve(_ context.Context, conn net.Conn) {
 	if err != nil {
 		return
 	}
-	x := &connection{client: c, conn: conn, upstream: upstream, awaited: map[string]func(broker.Outcome){}}
+	x := &connection{client: c, conn: conn, upstream: upstream, awaited: map[string]step.After{}}
 	ended := make(chan struct{})
 	go func() {
 		defer close(ended)
@@ -99,8 +99,8 @@ func (c *client) Serve(_ context.Context, conn net.Conn) {
 	conn.Close()
 	<-ended
 	upstream.Close()
-	for _, done := range x.awaited {
-		done(broker.Dropped)
+	for _, after := range x.awaited {
+		after(step.Answer{})
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -190,11 +190,11 @@ func (x *connection) acknowledge(o operation) error {
 			o.raw = []byte("PUB " + strings.Join(o.args, " ") + " " + strconv.Itoa(len(delay)) + "\r\n" + delay + "\r\n")
 		}
 	case "+TERM":
-		if !x.gate.Acknowledge("terminates the message", "") {
+		if !step.Acknowledge(x.gate, "terminates the message", "") {
 			return net.ErrClosed
 		}
 	default:
-		if !x.gate.Acknowledge("acknowledges the message", "") {
+		if !step.Acknowledge(x.gate, "acknowledges the message", "") {
 			return net.ErrClosed
 		}
 	}
@@ -204,46 +204,51 @@ func (x *connection) acknowledge(o operation) error {
 	return x.forward(o)
 }
 
+// refusal is the answer to a publish that fails.
+const refusal = `{"error":{"code":503,"err_code":10023,"description":"` + step.InjectedFailure + `"}}`
+
 func (x *connection) publish(o operation) error {
 	streams, err := x.streams()
 	if err != nil {
 		return err
 	}
-	m, reply := broker.Message{Topic: o.args[0], Body: o.body}, strings.Join(o.args[1:], "")
+	m, reply := step.Message{Topic: o.args[0], Body: o.body}, strings.Join(o.args[1:], "")
 	if header, err := nats.DecodeHeadersMsg(o.header); len(o.header) > 0 && err == nil {
 		m.ID = header.Get(jetstream.MsgIDHeader)
 	}
 	i := slices.IndexFunc(streams, func(s natsd.StreamDetail) bool { return matches(m.Topic, s.Config.Subjects...) })
-	risk := broker.NoRisk
+	risk := step.NoRisk
 	switch {
 	case reply == "":
-		risk = broker.Unconfirmed
+		risk = step.Unconfirmed
 	case i < 0: // no stream stores it, so the server says that nobody responds, unless it is a request to the service itself
 		x.gate.Note("publishes to " + m.Topic + ", which no stream stores")
 		return x.forward(o)
 	case streams[i].Config.Storage == natsd.MemoryStorage:
-		risk = broker.Transient
+		risk = step.Transient
 	}
 	m.IsDeduplicated = i >= 0 && m.ID != ""
-	verdict, done := x.gate.Publish(m, risk)
+	verdict, after := x.gate.Before(step.Publishing(m, risk))
 	switch {
-	case verdict == broker.Pass && reply == "":
-		defer done(broker.Stored)
-		return x.forward(o)
-	case verdict == broker.Pass:
+	case verdict == step.Pass && reply == "":
+		if err = x.forward(o); after(step.Answer{Outcome: step.Stored}) == step.Cut {
+			return net.ErrClosed
+		}
+		return err
+	case verdict == step.Pass:
 		x.awaitedMu.Lock()
-		x.awaited[reply] = done
+		x.awaited[reply] = after
 		x.awaitedMu.Unlock()
 		return x.forward(o)
 	}
-	done(broker.Dropped)
+	after(step.Answer{})
 	switch {
-	case verdict == broker.Cut:
+	case verdict == step.Cut:
 		return net.ErrClosed
 	case reply == "":
 		return nil
-	case verdict == broker.Fail:
-		return x.admin.Publish(reply, []byte(`{"error":{"code":503,"err_code":10023,"description":"`+postgres.InjectedFailure+`"}}`))
+	case verdict == step.Fail:
+		return x.admin.Publish(reply, []byte(refusal))
 	}
 	answer, err := json.Marshal(jetstream.PubAck{Stream: streams[i].Name, Sequence: streams[i].State.LastSeq + 1})
 	return errors.Join(err, x.admin.Publish(reply, answer))
@@ -257,25 +262,31 @@ func (x *connection) carryAnswers() {
 			return
 		}
 		if o.verb == "MSG" {
-			x.noteMessage(o)
+			switch x.noteMessage(o) {
+			case step.Cut:
+				x.conn.Close()
+			case step.Fail:
+				o.raw = fmt.Appendf(nil, "MSG %s %d\r\n%s\r\n", strings.Join(o.args, " "), len(refusal), refusal)
+			}
 			copy(o.header, bytes.Replace(o.header, []byte("\n"+hiddenID+":"), []byte("\n"+jetstream.MsgIDHeader+":"), 1))
 		}
 		x.conn.Write(o.raw)
 	}
 }
 
-func (x *connection) noteMessage(o operation) {
+// noteMessage returns the verdict on a message of the server, which may be the answer to a publish.
+func (x *connection) noteMessage(o operation) step.Verdict {
 	subject, reply := o.args[0], strings.Join(o.args[min(2, len(o.args)):], "")
 	x.awaitedMu.Lock()
-	done := x.awaited[subject]
+	after := x.awaited[subject]
 	delete(x.awaited, subject)
 	x.awaitedMu.Unlock()
 	var stored jetstream.PubAck
 	switch {
-	case done != nil && json.Unmarshal(o.body, &stored) == nil && stored.Sequence > 0 && !stored.Duplicate:
-		done(broker.Stored)
-	case done != nil:
-		done(broker.Dropped)
+	case after != nil && json.Unmarshal(o.body, &stored) == nil && stored.Sequence > 0 && !stored.Duplicate:
+		return after(step.Answer{Outcome: step.Stored})
+	case after != nil:
+		return after(step.Answer{})
 	case strings.HasPrefix(reply, ackPrefix):
 		x.gate.Note("is delivered a message to " + subject)
 		x.mu.Lock()
@@ -294,4 +305,5 @@ func (x *connection) noteMessage(o operation) {
 			x.mu.Unlock()
 		}
 	}
+	return step.Pass
 }

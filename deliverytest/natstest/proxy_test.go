@@ -2,10 +2,49 @@ package natstest
 
 import (
 	"bufio"
+	"context"
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/step/steptest"
 )
+
+func TestProxy(t *testing.T) {
+	err := steptest.TestProxy(product, steptest.Probe{
+		Write: func(c step.Client, addr string) error {
+			ctx, cancel := context.WithCancel(context.Background())
+			defer cancel()
+			if _, err := c.(*client).js.CreateStream(ctx, jetstream.StreamConfig{Name: "t"}); err != nil {
+				return err
+			}
+			conn, err := nats.Connect(addr, nats.NoReconnect())
+			if err != nil {
+				return err
+			}
+			defer conn.Close()
+			js, err := jetstream.New(conn, jetstream.WithDefaultTimeout(patience))
+			if err == nil {
+				_, err = js.Publish(ctx, "t", nil)
+			}
+			return err
+		},
+		Count: func(c step.Client, _ string) (int, error) {
+			streams, err := c.(*client).streams()
+			if len(streams) == 0 {
+				return 0, fmt.Errorf("no stream: %v", err)
+			}
+			return int(streams[0].State.Msgs), nil
+		},
+	})
+	if err != nil {
+		t.Error(err)
+	}
+}
 
 func TestReadOperation(t *testing.T) {
 	for text, want := range map[string]string{

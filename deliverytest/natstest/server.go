@@ -13,7 +13,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/broker"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
 )
 
 // patience limits each request of the test itself.
@@ -31,7 +31,7 @@ type server struct {
 	fed map[string]uint64
 }
 
-func open() (_ broker.Server, err error) {
+func open() (_ step.Server, err error) {
 	s := &server{fed: map[string]uint64{}}
 	if s.dir, err = os.MkdirTemp("", "deliverytest-nats-"); err != nil {
 		return nil, err
@@ -59,12 +59,9 @@ func open() (_ broker.Server, err error) {
 	return s, err
 }
 
-func (s *server) Connect(gate broker.Gate, _ *net.TCPAddr) broker.Client {
+func (s *server) Connect(gate step.Gate, _ *net.TCPAddr) step.Client {
 	return &client{server: s, gate: gate, pulls: map[consumer]bool{}, pushes: map[consumer]string{}, subscriptions: map[subscription]string{}, held: map[string]bool{}}
 }
-
-// DeadLetters returns 0. A stream keeps a message that a consumer has given up, but nothing sets it apart.
-func (s *server) DeadLetters() (int, error) { return 0, nil }
 
 func (s *server) Close() error {
 	if s.admin != nil {

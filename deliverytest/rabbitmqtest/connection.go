@@ -9,8 +9,6 @@ import (
 	"net"
 	"slices"
 	"time"
-
-	"github.com/deliverylint/deliverylint/deliverytest/internal/broker"
 )
 
 // This file carries a connection to the broker, and the broker's frames back.
@@ -47,7 +45,7 @@ type consumer struct {
 	acks  bool
 }
 
-// errRefused ends a connection after [broker.Gate.Refuse].
+// errRefused ends a connection after [step.Gate.Refuse].
 var errRefused = errors.New("refused")
 
 func (x *connection) refuse(what string) error {
@@ -151,7 +149,7 @@ func (x *connection) forget(id uint16) {
 	}
 	clear(ch.unacked)
 	if ch.isClosing = true; ch.publish != nil {
-		ch.publish.answered <- broker.Dropped
+		close(ch.publish.answered)
 		ch.publish = nil
 	}
 }
@@ -164,8 +162,12 @@ func (x *connection) carryAnswers() {
 			return
 		}
 		x.mu.Lock()
+		p := x.channel(f.channel).publish
 		answer, note := x.translate(f)
 		x.mu.Unlock()
+		if p != nil && p.answer != 0 {
+			answer = x.confirm(f.channel, p)
+		}
 		if note != "" {
 			x.gate.Note(note)
 		}
@@ -228,7 +230,7 @@ func (x *connection) translate(f frame) (answer *frame, note string) {
 		note = fmt.Sprintf("is delivered a message from the queue %s", ch.consumers[name].queue)
 		return replace(call(m).shortString(name).longLong(tag).octet(isAgain).shortString(exchange).raw(d.rest)), note
 	case basicReturn, basicAck, basicNack:
-		return ch.confirm(m, f.channel), ""
+		return ch.hear(m, f.channel), ""
 	}
 	return &f, ""
 }

@@ -2,8 +2,9 @@ package rabbitmqtest
 
 import (
 	"net"
+	"sync"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/broker"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
 )
 
 // This file passes on the publishes of a client, one at a time.
@@ -27,41 +28,49 @@ type confirms struct {
 // A publish is one that the broker has yet to confirm.
 type publish struct {
 	route
-	verdict                 broker.Verdict
+	verdict                 step.Verdict
 	isMandatory, isReturned bool
-	// tag is the number by which the client knows it, or 0 if that wants no confirmation.
+	// tag is the number by which the client knows it, or 0 if that wants no confirmation. answer is the broker's, once it has come.
 	tag      uint64
-	answered chan broker.Outcome
+	answer   method
+	answered chan struct{}
+	// finish tells the gate of its outcome, and returns the verdict on that. Only the first call does so.
+	finish func() step.Verdict
 }
 
 func (x *connection) publish(r request) error {
 	const mandatory = 1
 	r.bytes(2)
-	p := &publish{route: route{r.shortString(), r.shortString()}, isMandatory: r.octet()&mandatory != 0, answered: make(chan broker.Outcome, 1)}
+	p := &publish{route: route{r.shortString(), r.shortString()}, isMandatory: r.octet()&mandatory != 0, answered: make(chan struct{})}
 	exchange := x.exchangeFor(r, p.exchange)
 	h, body, content, err := x.readContent(r.channel)
 	if err != nil || r.err != nil {
 		return err
 	}
 	x.mu.Lock()
-	ch, risk := x.channel(r.channel), broker.NoRisk
+	ch, risk := x.channel(r.channel), step.NoRisk
 	switch q := x.queues[p.key]; {
 	case !ch.wantsConfirms:
-		risk = broker.Unconfirmed
+		risk = step.Unconfirmed
 	case !h.isPersistent, p.exchange == "" && q != nil && !q.isDurable:
-		risk = broker.Transient
+		risk = step.Transient
 	}
 	x.hasExpiring = x.hasExpiring || h.expiration != ""
 	x.mu.Unlock()
 
-	var done func(broker.Outcome)
-	p.verdict, done = x.gate.Publish(broker.Message{Topic: topicOf(p.exchange, p.key), ID: h.messageID, Body: body}, risk)
-	outcome := broker.Dropped
-	defer func() { done(outcome) }()
+	var after step.After
+	p.verdict, after = x.gate.Before(step.Publishing(step.Message{Topic: topicOf(p.exchange, p.key), ID: h.messageID, Body: body}, risk))
+	p.finish = sync.OnceValue(func() step.Verdict {
+		x.mu.Lock()
+		outcome := p.outcome()
+		x.mu.Unlock()
+		return after(step.Answer{Outcome: outcome})
+	})
+	defer p.finish()
 	switch p.verdict {
-	case broker.Cut:
+	case step.Cut:
 		return net.ErrClosed
-	case broker.Fail, broker.Lose, broker.Misroute:
+	case step.Fail, step.Lose, step.Misroute:
 		exchange = x.prefix + anchor
 	}
 	frames := append([]frame{call(basicPublish).short(0).shortString(exchange).shortString(p.key).octet(mandatory).on(r.channel)}, content...)
@@ -83,10 +92,26 @@ func (x *connection) publish(r request) error {
 		return err
 	}
 	select {
-	case outcome = <-p.answered:
+	case <-p.answered:
 	case <-x.answersEnded:
 	}
 	return nil
+}
+
+// confirm returns what the client gets for the broker's answer to p, if anything.
+func (x *connection) confirm(channel uint16, p *publish) *frame {
+	answer := p.answer
+	switch verdict := p.finish(); {
+	case verdict == step.Cut:
+		x.conn.Close()
+		return nil
+	case p.tag == 0:
+		return nil
+	case verdict == step.Fail, p.verdict == step.Fail:
+		answer = basicNack
+	}
+	f := call(answer).longLong(p.tag).octet(0).on(channel)
+	return &f
 }
 
 // readContent reads the frames that follow a publish.
@@ -108,41 +133,31 @@ func (x *connection) readContent(channel uint16) (h header, body []byte, frames 
 	return h, body, frames, nil
 }
 
-// confirm returns what the client gets when the broker returns, confirms or refuses a publish. The caller holds server.mu.
-func (c *confirms) confirm(m method, channel uint16) *frame {
-	p := c.publish
-	var answer fields
-	switch {
+// hear is told that the broker returns, confirms or refuses a publish. It returns what the client gets at once.
+// The caller holds server.mu.
+func (c *confirms) hear(m method, channel uint16) *frame {
+	switch p := c.publish; {
 	case p == nil:
 		c.hidesContent = true
-	case m == basicReturn && p.verdict == broker.Misroute && p.isMandatory:
+	case m == basicReturn && p.verdict == step.Misroute && p.isMandatory:
 		const noRoute = 312
-		answer = call(m).short(noRoute).shortString("NO_ROUTE").shortString(p.exchange).shortString(p.key)
+		f := call(m).short(noRoute).shortString("NO_ROUTE").shortString(p.exchange).shortString(p.key).on(channel)
+		return &f
 	case m == basicReturn:
 		p.isReturned, c.hidesContent = true, true
 	default:
-		c.publish = nil
-		p.answered <- p.outcome(m)
-		if p.verdict == broker.Fail {
-			m = basicNack
-		}
-		if p.tag != 0 {
-			answer = call(m).longLong(p.tag).octet(0)
-		}
+		c.publish, p.answer = nil, m
+		close(p.answered)
 	}
-	if answer == nil {
-		return nil
-	}
-	f := answer.on(channel)
-	return &f
+	return nil
 }
 
-func (p *publish) outcome(answer method) broker.Outcome {
+func (p *publish) outcome() step.Outcome {
 	switch {
-	case p.verdict != broker.Pass, answer == basicNack:
-		return broker.Dropped
+	case p.verdict != step.Pass, p.answer != basicAck:
+		return step.Dropped
 	case p.isReturned:
-		return broker.Forwarded
+		return step.Forwarded
 	}
-	return broker.Stored
+	return step.Stored
 }

@@ -9,7 +9,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/broker"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
 )
 
 // This file keeps track of the messages that a service has yet to handle.
@@ -41,10 +41,12 @@ type ledger struct {
 // expect changes the number of deliveries that are due.
 func (l *ledger) expect(n int) { l.due, l.dueSince = max(0, l.due+n), time.Time{} }
 
+var _ step.Consumer = (*client)(nil)
+
 // A client is what one process has done on a server.
 type client struct {
 	*server
-	gate broker.Gate
+	gate step.Gate
 
 	// The fields below are guarded by server.mu.
 

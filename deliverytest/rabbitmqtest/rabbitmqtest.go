@@ -27,15 +27,15 @@ import (
 	"context"
 
 	"github.com/deliverylint/deliverylint/deliverytest"
-	"github.com/deliverylint/deliverylint/deliverytest/internal/broker"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
 )
 
-var kind = &broker.Kind{Name: "RabbitMQ", Open: open}
+var product = &step.Product{Name: "RabbitMQ", Open: open}
 
 // URL returns the address of the broker for p, in the form amqp://guest:guest@127.0.0.1:PORT/.
 // Call it in Start. The service may use any other credentials and virtual host with that port.
 func URL(p *deliverytest.Process) string {
-	_, addr := broker.HostOf(p).Attach(kind)
+	_, addr := step.HostOf(p).Attach(product)
 	return "amqp://guest:guest@" + addr + "/"
 }
 
@@ -55,9 +55,9 @@ type Message struct {
 // Sender returns the handler for a program that consumes from RabbitMQ. Call it in Start.
 // The handler waits until the program consumes, and a queue takes the message.
 func Sender(p *deliverytest.Process) deliverytest.Handler[Message] {
-	host := broker.HostOf(p)
-	c, _ := host.Attach(kind)
+	host := step.HostOf(p)
+	c, _ := host.Attach(product)
 	return func(ctx context.Context, m Message) error {
-		return host.Send(broker.Delivery{Try: func() (string, error) { return c.(*client).send(m) }})
+		return host.Send(step.Delivery{Try: func() (string, error) { return c.(*client).send(m) }})
 	}
 }

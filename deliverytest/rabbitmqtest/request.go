@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"net"
 	"time"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
 )
 
 // This file passes on the requests of a client, with the names of the run. It lets no method through that it does not know.
@@ -203,7 +205,7 @@ func (x *connection) settle(r request, f frame) error {
 	}
 	if requeues {
 		x.gate.Note("requeues the message")
-	} else if !x.gate.Acknowledge(text, "") {
+	} else if !step.Acknowledge(x.gate, text, "") {
 		return net.ErrClosed
 	}
 	x.mu.Lock()

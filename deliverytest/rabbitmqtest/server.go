@@ -13,7 +13,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/broker"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
 )
 
 // This file keeps a run apart from all else on the broker.
@@ -68,7 +68,9 @@ type server struct {
 	ledger
 }
 
-func open() (broker.Server, error) {
+var _ step.Parker = (*server)(nil)
+
+func open() (step.Server, error) {
 	address := os.Getenv(variable)
 	if address == "" {
 		return nil, errors.New(variable + " is not set. " + howToStart)
@@ -124,7 +126,7 @@ func (s *server) renew(closed chan *amqp.Error) {
 	}
 }
 
-func (s *server) Connect(gate broker.Gate, _ *net.TCPAddr) broker.Client {
+func (s *server) Connect(gate step.Gate, _ *net.TCPAddr) step.Client {
 	return &client{server: s, gate: gate, consumed: map[string]bool{}}
 }
 

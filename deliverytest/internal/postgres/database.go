@@ -4,31 +4,38 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
+	"sync"
 
 	"github.com/lib/pq"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
 )
 
-// A Database is one that the test has created.
-type Database struct {
-	server *Server
+// A database is one that the test has created. It is a [step.Store].
+type database struct {
+	server *server
 	name   string
 	db     *sql.DB
+
+	mu sync.Mutex
+	// sessions holds the open ones of all proxies, and pids all that the server has started for them.
+	sessions map[*session]bool
+	pids     map[int32]bool
 }
 
-// Create makes a copy of template, or an empty database if that is nil.
-func (s *Server) Create(template *Database) (*Database, error) {
-	d := &Database{server: s, name: fmt.Sprintf("%s_%d", s.prefix, s.count.Add(1))}
+// create makes a copy of the named template, or an empty database.
+func (s *server) create(template string) (step.Store, error) {
+	d := &database{server: s, name: fmt.Sprintf("%s_%d", s.prefix, s.count.Add(1)), sessions: map[*session]bool{}, pids: map[int32]bool{}}
 	statement := "CREATE DATABASE " + d.name
-	if template != nil {
-		statement += " TEMPLATE " + template.name
+	if template != "" {
+		statement += " TEMPLATE " + template
 	}
 	_, err := s.admin.Exec(statement)
 	if denied := new(pq.Error); errors.As(err, &denied) && denied.Code == "42501" {
-		return nil, fmt.Errorf("%w; run ALTER ROLE %s CREATEDB", err, pq.QuoteIdentifier(s.url.User.Username()))
+		return nil, fmt.Errorf("creating a database: %w; run ALTER ROLE %s CREATEDB", err, pq.QuoteIdentifier(s.url.User.Username()))
 	} else if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("creating a database: %w", err)
 	}
 	if d.db, err = s.connect(d.name); err != nil {
 		return nil, errors.Join(err, s.drop(d.name))
@@ -36,12 +43,11 @@ func (s *Server) Create(template *Database) (*Database, error) {
 	return d, nil
 }
 
-// Disconnect ends the sessions of d itself. A template must have none.
-func (d *Database) Disconnect() { d.db.Close() }
+func (d *database) Copy() (step.Store, error) { return d.server.create(d.name) }
 
-// Drop removes d in the background. [Server.Close] waits for that, and returns any error.
-func (d *Database) Drop() {
-	d.Disconnect()
+// Close drops d in the background. [Product.Close] waits for that, and returns any error.
+func (d *database) Close() error {
+	d.db.Close()
 	s := d.server
 	s.drops.Add(1)
 	go func() {
@@ -52,6 +58,7 @@ func (d *Database) Drop() {
 			s.dropErrors = append(s.dropErrors, fmt.Errorf("dropping %s: %w", d.name, err))
 		}
 	}()
+	return nil
 }
 
 // userTables selects the tables that hold the service's data. A partition is read through its parent.
@@ -60,8 +67,7 @@ const userTables = `
 	WHERE c.relkind IN ('r', 'p') AND NOT c.relispartition AND n.nspname !~ '^(pg_|information_schema$)'
 		AND pg_has_role(c.relowner, 'USAGE')`
 
-// Rows returns the rows of each table as JSON objects. It has an entry for an empty table too.
-func (d *Database) Rows() (map[string][]string, error) {
+func (d *database) Rows() (map[string][]string, error) {
 	names, err := column[string](d.db, "SELECT oid::regclass::text FROM ("+userTables+") t")
 	if err != nil || len(names) == 0 {
 		return nil, err
@@ -95,9 +101,10 @@ const sequences = `
 	FROM pg_sequence JOIN pg_class c ON c.oid = seqrelid
 	WHERE seqincrement > 0 AND c.relpersistence <> 't' AND pg_has_role(c.relowner, 'USAGE')`
 
-// SpreadSequences gives each sequence a range of its own, far from small numbers.
+// Freeze gives each sequence a range of its own, far from small numbers.
 // A generated number then tells which column it came from.
-func (d *Database) SpreadSequences() error {
+func (d *database) Freeze() error {
+	defer d.db.Close() // a template must have no session
 	_, err := d.db.Exec(`
 		SELECT setval(seqrelid, least(greatest(last, next), greatest(last, seqmax - 1000))) FROM (
 			SELECT *, (coalesce(max(last) FILTER (WHERE last < 1e6) OVER (), 0) / 1000 + row_number() OVER (ORDER BY seqrelid)) * 1000 AS next
@@ -105,15 +112,15 @@ func (d *Database) SpreadSequences() error {
 	return err
 }
 
-// ShiftSequences advances each sequence within its range, so that the numbers that it generates differ from those of other runs.
-func (d *Database) ShiftSequences() error {
+// Vary advances each sequence within its range.
+func (d *database) Vary() error {
 	_, err := d.db.Exec(`SELECT setval(seqrelid, last + 500) FROM (` + sequences + `) s WHERE last <= seqmax - 1000`)
 	return err
 }
 
 // Age moves the times of the last day and of the future back by an hour, unless their JSON is among fixed.
 // No trigger runs, and a column is left alone if a constraint forbids the change.
-func (d *Database) Age(fixed []string) error {
+func (d *database) Age(fixed []string) error {
 	_, err := d.db.Exec(`SET lock_timeout = '30s'; DO ` + pq.QuoteLiteral(`
 		DECLARE col record;
 		BEGIN
@@ -131,11 +138,7 @@ func (d *Database) Age(fixed []string) error {
 	return err
 }
 
-// HasOtherSession reports whether a client is connected to d, other than through one of the proxies.
-func (d *Database) HasOtherSession(proxies []*Proxy) (bool, error) {
-	pids, err := column[PID](d.db, `SELECT pid FROM pg_stat_activity WHERE datname = $1 AND backend_type = 'client backend' AND application_name <> $2`, d.name, d.server.prefix)
-	isDirect := func(pid PID) bool {
-		return !slices.ContainsFunc(proxies, func(x *Proxy) bool { return x.mayHaveOpened(pid) })
-	}
-	return slices.ContainsFunc(pids, isDirect), err
+func (d *database) MaxConnections() (n int, err error) {
+	err = d.server.admin.QueryRow("SHOW max_connections").Scan(&n)
+	return n, err
 }

@@ -19,6 +19,8 @@ import (
 	"sync/atomic"
 
 	"github.com/lib/pq"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
 )
 
 // Variable names the environment variable that holds the URL of a server.
@@ -31,12 +33,40 @@ const howToStart = `Install PostgreSQL, or start it with
 
 and set ` + Variable + `=postgres://postgres:test@127.0.0.1:5433/postgres`
 
-// A Server is one test's connection to PostgreSQL.
+// A Product gives the runs of one test their databases. It looks for PostgreSQL only when the first is needed.
+type Product struct {
+	step.Product
+	opened atomic.Pointer[server]
+}
+
+// NewProduct returns a product that must be closed.
+func NewProduct() *Product {
+	p, openOnce := new(Product), sync.OnceValues(open)
+	p.Name, p.Open = "the database", func() (step.Server, error) {
+		s, err := openOnce()
+		if err != nil {
+			return nil, err
+		}
+		p.opened.Store(s)
+		return s.create("")
+	}
+	return p
+}
+
+// Close waits until the databases that were closed are gone.
+func (p *Product) Close() error {
+	if s := p.opened.Load(); s != nil {
+		return s.close()
+	}
+	return nil
+}
+
+// A server is one test's connection to PostgreSQL.
 //
 // The names of its databases start with a random prefix, which is also the
 // application name of its sessions. So a database whose prefix no session has
 // was left by a killed test.
-type Server struct {
+type server struct {
 	url              *url.URL
 	network, address string
 	prefix           string
@@ -53,9 +83,9 @@ type Server struct {
 // temporary is shared by the tests of a program.
 var temporary = sync.OnceValues(startTemporary)
 
-// Open connects to the server that [Variable] names, or else to a temporary one,
+// open connects to the server that [Variable] names, or else to a temporary one,
 // and drops the databases that killed tests have left there.
-func Open() (*Server, error) {
+func open() (*server, error) {
 	address := os.Getenv(Variable)
 	if address == "" {
 		var err error
@@ -82,13 +112,13 @@ func Open() (*Server, error) {
 		return nil, fmt.Errorf("cannot connect to PostgreSQL at %s: %w", s.address, err)
 	}
 	if err := s.sweep(); err != nil {
-		return nil, errors.Join(err, s.Close())
+		return nil, errors.Join(err, s.close())
 	}
 	return s, nil
 }
 
 // parse reads a URL. Its errors do not quote it, since it may hold a password.
-func parse(address string) (*Server, error) {
+func parse(address string) (*server, error) {
 	u, err := url.Parse(address)
 	if err != nil || u.Scheme != "postgres" && u.Scheme != "postgresql" {
 		return nil, errors.New("must have the form postgres://USER:PASSWORD@HOST:PORT/DATABASE")
@@ -100,7 +130,7 @@ func parse(address string) (*Server, error) {
 	host, port := cmp.Or(query.Get("host"), u.Hostname(), "localhost"), cmp.Or(query.Get("port"), u.Port(), "5432")
 	user := cmp.Or(query.Get("user"), u.User.Username(), os.Getenv("PGUSER"), os.Getenv("USER"), "postgres")
 	password, _ := u.User.Password()
-	s := &Server{network: "tcp", address: net.JoinHostPort(host, port)}
+	s := &server{network: "tcp", address: net.JoinHostPort(host, port)}
 	if strings.HasPrefix(host, "/") {
 		s.network, s.address = "unix", filepath.Join(host, ".s.PGSQL."+port)
 	}
@@ -114,7 +144,7 @@ func parse(address string) (*Server, error) {
 }
 
 // connect returns a pool that does not go through a proxy.
-func (s *Server) connect(database string) (*sql.DB, error) {
+func (s *server) connect(database string) (*sql.DB, error) {
 	u := *s.url
 	u.Path, u.RawQuery = "/"+database, u.RawQuery+"&timezone=UTC&application_name="+s.prefix
 	return Connect(u.String())
@@ -129,7 +159,7 @@ func Connect(url string) (*sql.DB, error) {
 	return sql.OpenDB(connector), nil
 }
 
-func (s *Server) sweep() error {
+func (s *server) sweep() error {
 	names, err := column[string](s.admin, `
 		SELECT datname FROM pg_database d
 		WHERE datname ~ '^deliverytest_[0-9a-f]{16}_[0-9]+$' AND pg_get_userbyid(datdba) = current_user
@@ -141,7 +171,7 @@ func (s *Server) sweep() error {
 }
 
 // drop forces sessions out only if it must, since the role may not do that to a worker of autovacuum.
-func (s *Server) drop(name string) (err error) {
+func (s *server) drop(name string) (err error) {
 	for _, option := range []string{"", " WITH (FORCE)", ""} {
 		if _, err = s.admin.Exec("DROP DATABASE IF EXISTS " + name + option); err == nil {
 			break
@@ -150,25 +180,9 @@ func (s *Server) drop(name string) (err error) {
 	return err
 }
 
-// Close waits until the databases that were dropped are gone.
-func (s *Server) Close() error {
+func (s *server) close() error {
 	s.drops.Wait()
 	return errors.Join(append(s.dropErrors, s.presence.Close(), s.admin.Close())...)
-}
-
-// MaxConnections returns the number of sessions that the server allows.
-func (s *Server) MaxConnections() (n int, err error) {
-	err = s.admin.QueryRow("SHOW max_connections").Scan(&n)
-	return n, err
-}
-
-// A PID identifies a session.
-type PID int32
-
-// IsBlocked reports whether a session waits for a lock.
-func (s *Server) IsBlocked(pid PID) (blocked bool, err error) {
-	err = s.admin.QueryRow(fmt.Sprintf("SELECT cardinality(pg_blocking_pids(%d)) > 0", pid)).Scan(&blocked)
-	return blocked, err
 }
 
 // column runs a query that has one column.

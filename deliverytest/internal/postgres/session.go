@@ -15,6 +15,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
 )
 
 // This file carries one connection through the proxy.
@@ -25,17 +27,17 @@ import (
 // is to fail is replaced by a query that raises an error, so that the server itself aborts
 // the transaction. Closing the connection would not do, since database/sql then tries another.
 // One that is to be held before its commit is put into a transaction that the client does not see.
+// An answer that is to fail gets an error at its end, as that of a commit which a constraint refuses.
 
 // A session is the connection of one client.
 type session struct {
-	proxy          *Proxy
+	proxy          *proxy
 	client, server net.Conn
 	// hasSpoken reports whether the client has sent anything, and isInTx whether the last answer has left a transaction open.
 	hasSpoken, isInTx atomic.Bool
-	// answersEnded is closed when the server has closed the connection, and ended when all is done.
-	answersEnded, ended chan struct{}
-	// pid is guarded by proxy.mu.
-	pid PID
+	// answersEnded is closed when the server has closed the connection.
+	answersEnded chan struct{}
+	pid          atomic.Int32
 
 	mu sync.Mutex
 	// pending holds the requests without an answer, oldest first.
@@ -46,9 +48,9 @@ type session struct {
 type exchange struct {
 	// hidden lists the types of the messages in its answer that the client does not get.
 	hidden string
-	// answered is the result of [Gate.Send]. done is closed when it has returned.
-	answered func(Answer)
-	done     chan struct{}
+	after  step.After
+	// verdict gets the result of after.
+	verdict chan step.Verdict
 }
 
 // The codes that a client may send in place of the protocol's version.
@@ -59,21 +61,20 @@ const (
 )
 
 func (s *session) serve() {
-	defer close(s.ended)
-	defer s.client.Close()
 	from := bufio.NewReader(s.client)
 	startup, err := s.readStartup(from)
 	if err != nil {
 		return
 	}
-	if s.server, err = s.proxy.dial(); err != nil {
+	if s.server, err = net.DialTimeout(s.proxy.server.network, s.proxy.server.address, 30*time.Second); err != nil {
 		s.proxy.gate.Refuse("the proxy cannot reach PostgreSQL: " + err.Error())
 		return
 	}
 	defer s.server.Close()
+	last := step.Answer{HasFailed: true}
 	go func() {
 		defer close(s.answersEnded)
-		s.carryAnswers()
+		last.Remark = s.carryAnswers()
 		s.client.Close()
 	}()
 	if _, err := s.server.Write(startup); err == nil {
@@ -83,9 +84,11 @@ func (s *session) serve() {
 	s.server.(interface{ CloseWrite() error }).CloseWrite()
 	s.server.SetReadDeadline(time.Now().Add(10 * time.Second))
 	<-s.answersEnded
-	for s.nextAnswer(Answer{HasFailed: true}) {
+	s.isInTx.Store(false)
+	s.expect(s.housekeeping(), "") // so the gate learns that any transaction is over
+	for ; len(s.pending) > 0; last.Remark = "" {
+		s.answered(last)
 	}
-	s.proxy.gate.Ends(s.id())
 }
 
 // readStartup returns the first message that is meant for the server.
@@ -118,7 +121,7 @@ func (s *session) readStartup(from *bufio.Reader) ([]byte, error) {
 			continue
 		}
 		switch database := parameter(startup[8:], "database"); {
-		case database == s.proxy.database.name:
+		case database == s.proxy.name:
 			return startup, nil
 		case strings.HasPrefix(database, "deliverytest_"): // the pool of an earlier run, whose port this was
 			return nil, io.EOF
@@ -188,48 +191,52 @@ func (s *session) send(request []byte, sql string) error {
 	}
 	code := codeOf(sql)
 	if m := otherData.FindStringSubmatch(code); m != nil {
-		request = raise("", "deliverytest: "+strings.ToUpper(m[1])+" is not allowed, since a test may change only the database that it is given")
-	} else if !housekeeping.MatchString(code) {
-		statement := parseStatement(sql, code)
-		statement.Session = s.id()
-		s.mu.Lock()
-		isAlone := len(s.pending) == 0 && !s.isInTx.Load()
-		s.mu.Unlock()
-		statement.CommitsItself, statement.IsBesideTx = isAlone && write.MatchString(code), isAlone && s.proxy.hasTxBeside(s)
-		switch verdict := s.proxy.gate.Admit(statement); {
-		case verdict == Cut:
-			return net.ErrClosed
-		case verdict == Hold:
-			return s.hold(request)
-		case verdict == Fail && commit.MatchString(code): // a commit that fails ends its transaction
-			request = raise("ROLLBACK; ", InjectedFailure)
-		case verdict == Fail:
-			request = raise("", InjectedFailure)
-		}
+		return s.write(raise("", "deliverytest: "+strings.ToUpper(m[1])+" is not allowed, since a test may change only the database that it is given"), s.housekeeping(), "")
+	} else if housekeeping.MatchString(code) {
+		return s.write(request, s.housekeeping(), "")
 	}
-	_, err := s.write(request, "")
-	return err
+	s.mu.Lock()
+	isAlone := len(s.pending) == 0 && !s.isInTx.Load()
+	s.mu.Unlock()
+	statement := parseStatement(sql, code)
+	statement.Session, statement.CommitsItself = s, isAlone && write.MatchString(code)
+	statement.IsBesideTx = isAlone && s.proxy.has(func(other *session) bool { return other.proxy == s.proxy && other.isInTx.Load() })
+	verdict, after := s.proxy.gate.Before(statement)
+	switch {
+	case verdict == step.Cut:
+		return net.ErrClosed
+	case verdict == step.Hold:
+		return s.hold(request, after)
+	case verdict == step.Fail && commit.MatchString(code): // a commit that fails ends its transaction
+		request = raise("ROLLBACK; ", step.InjectedFailure)
+	case verdict == step.Fail:
+		request = raise("", step.InjectedFailure)
+	}
+	return s.write(request, after, "")
 }
 
-// hold runs a request in a transaction, and commits that when the gate allows it. The client
+// housekeeping tells the gate of a request that is no statement.
+func (s *session) housekeeping() step.After {
+	_, after := s.proxy.gate.Before(step.Step{Kind: step.Housekeeping, Session: s})
+	return after
+}
+
+// hold runs a request in a transaction, and commits that when after has returned. The client
 // gets one ReadyForQuery at the end, and before that any error of the commit.
-func (s *session) hold(request []byte) error {
-	if _, err := s.write(command("BEGIN"), "12C3Z"); err != nil {
-		return err
-	}
-	x, err := s.write(request, "Z")
-	if err != nil {
+func (s *session) hold(request []byte, after step.After) error {
+	s.expect(step.Unchanged, "12C3Z")
+	x := s.expect(after, "Z")
+	if _, err := s.server.Write(append(command("BEGIN"), request...)); err != nil {
 		return err
 	}
 	select {
-	case <-x.done:
+	case verdict := <-x.verdict:
+		if verdict != step.Cut {
+			return s.write(command("COMMIT"), s.housekeeping(), "12C3")
+		}
 	case <-s.answersEnded:
 	}
-	if s.proxy.gate.AwaitCommit() == Cut {
-		return net.ErrClosed
-	}
-	_, err = s.write(command("COMMIT"), "12C3")
-	return err
+	return net.ErrClosed
 }
 
 // command returns a request for sql. Unlike a Query, it leaves the client's unnamed prepared statement alone.
@@ -241,40 +248,41 @@ func command(sql string) []byte {
 		message('E', "\x00\x00\x00\x00\x00"), message('C', "S"+name), message('S', ""))
 }
 
-func (s *session) id() PID {
-	s.proxy.mu.Lock()
-	defer s.proxy.mu.Unlock()
-	return s.pid
-}
-
-func (s *session) write(request []byte, hidden string) (*exchange, error) {
-	x := &exchange{hidden, s.proxy.gate.Send(s.id()), make(chan struct{})}
+// expect adds a request to those that are pending.
+func (s *session) expect(after step.After, hidden string) *exchange {
 	s.mu.Lock()
+	defer s.mu.Unlock()
+	x := &exchange{hidden, after, make(chan step.Verdict, 1)}
 	s.pending = append(s.pending, x)
-	s.mu.Unlock()
-	_, err := s.server.Write(request)
-	return x, err
+	return x
 }
 
-// carryAnswers reads until the server closes the connection, even if the client has gone.
-func (s *session) carryAnswers() {
+func (s *session) write(request []byte, after step.After, hidden string) error {
+	s.expect(after, hidden)
+	_, err := s.server.Write(request)
+	return err
+}
+
+// carryAnswers reads until the server closes the connection, even if the client has gone. It returns the remark on any last error.
+func (s *session) carryAnswers() string {
 	from, to := bufio.NewReader(s.server), bufio.NewWriter(s.client)
-	var answer Answer
+	var answer step.Answer
 	for isReady := false; ; {
 		m, err := readMessage(from)
 		if err != nil {
 			to.Flush()
-			return
+			return answer.Remark
 		}
 		s.mu.Lock()
 		isHidden := len(s.pending) > 0 && strings.IndexByte(s.pending[0].hidden, m[0]) >= 0
 		s.mu.Unlock()
 		switch m[0] {
 		case 'K': // BackendKeyData
+			pid := int32(binary.BigEndian.Uint32(m[5:]))
 			s.proxy.mu.Lock()
-			s.pid = PID(binary.BigEndian.Uint32(m[5:]))
-			s.proxy.pids[s.pid] = true
+			s.proxy.pids[pid] = true
 			s.proxy.mu.Unlock()
+			s.pid.Store(pid)
 		case 'D': // DataRow
 			answer.Digest = crc32.Update(answer.Digest, crc32.IEEETable, m)
 		case 'C': // CommandComplete, such as "INSERT 0 2"
@@ -286,15 +294,19 @@ func (s *session) carryAnswers() {
 			switch text, _, _ = strings.Cut(text, "\x00"); {
 			case !isReady: // the service would take this for a fault of the test
 				s.proxy.gate.Refuse("PostgreSQL refuses a connection: " + text)
-			case text != InjectedFailure:
-				s.proxy.gate.Fails(text)
+			case text != step.InjectedFailure:
+				answer.Remark = "PostgreSQL answers: " + text
 			}
 		case 'Z': // ReadyForQuery
-			isReady = true
-			answer.IsInTx = m[5] != 'I'
-			s.isInTx.Store(answer.IsInTx)
-			s.nextAnswer(answer)
-			answer = Answer{}
+			s.isInTx.Store(m[5] != 'I')
+			isReady, answer.IsInTx = true, m[5] != 'I' && !isHidden
+			switch verdict := s.answered(answer); {
+			case verdict == step.Cut:
+				s.client.Close()
+			case verdict == step.Fail && !answer.HasFailed:
+				to.Write(message('E', "SERROR\x00VERROR\x00C53000\x00M"+step.InjectedFailure+"\x00\x00"))
+			}
+			answer = step.Answer{}
 		}
 		if !isHidden {
 			to.Write(m)
@@ -305,19 +317,19 @@ func (s *session) carryAnswers() {
 	}
 }
 
-// nextAnswer tells the gate that the oldest request is over, and reports whether there was one.
-func (s *session) nextAnswer(answer Answer) bool {
+// answered tells the gate that the oldest request is over, if there is one, and returns the verdict on its answer.
+func (s *session) answered(answer step.Answer) step.Verdict {
 	s.mu.Lock()
 	if len(s.pending) == 0 {
 		s.mu.Unlock()
-		return false
+		return step.Pass
 	}
 	x := s.pending[0]
 	s.pending = s.pending[1:]
 	s.mu.Unlock()
-	x.answered(answer)
-	close(x.done)
-	return true
+	verdict := x.after(answer)
+	x.verdict <- verdict
+	return verdict
 }
 
 // readMessage returns a message with its type and size.

@@ -1,9 +1,12 @@
-package deliverytest
+package engine
 
 import (
 	"time"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/postgres"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/fault"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/idle"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/judge"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
 )
 
 // This file interleaves two processes, in the same way each time.
@@ -12,7 +15,7 @@ import (
 // From then on, a process keeps the turn until it cannot go on without the other:
 //
 //   - it has returned;
-//   - PostgreSQL says that it waits for a lock;
+//   - the database says that it waits for a lock;
 //   - it has repeated a step many times, as one does that polls for a lock.
 //
 // These cases do not depend on how long something takes. A statement that has waited for a lock resumes
@@ -24,43 +27,27 @@ import (
 // repetitions is the number of times that a process may make one step in a turn.
 const repetitions = 12
 
-// race lets two processes do the given works, and returns their calls. If mayMiss is set,
-// the first may end without the step of the fault, and the second then follows it.
-func (r *run) race(first, second *work, mayMiss bool) (calls [2]*call, err error) {
-	a, err := r.live()
-	if err != nil {
-		return calls, err
-	}
-	if r.isProgram() { // if its relay has a leader, that must be the first
-		if _, err := r.perform(newWork(-1, true)); err != nil {
-			return calls, err
-		}
-	}
-	b, err := r.spawn(nil)
-	if err != nil {
-		return calls, err
-	}
-	r.mu.Lock()
-	r.rivals = []*Process{a, b}
-	r.mu.Unlock()
-	calls[0] = r.begin(a, first)
+// interleave lets a do first and b second, and returns their refusals. If mayMiss is set,
+// a may end without the step of the fault, and b then follows it.
+func (r *run) interleave(a, b *Process, first, second *work, mayMiss bool) (refusals [2]error, err error) {
+	r.locked(func() { r.rivals = []*Process{a, b} })
+	calls := [2]*call{r.begin(a, first)}
 	for delay := time.Duration(0); r.err() == nil; time.Sleep(delay) {
 		r.mu.Lock()
 		p, rival := r.turn, r.rivalOf(r.turn)
-		works, rivalWorks := p.phase == working, rival.phase == working
-		isSilent := p.isStandby && second.hasArrived && time.Since(p.stirred) > r.timeLimit()/2+r.slack()
+		works, rivalWorks := p.Phase == idle.Working, rival.Phase == idle.Working
+		isSilent := p.IsStandby && second.hasArrived && time.Since(p.Last) > r.watch.Timeout/2+r.watch.Slack()
 		r.mu.Unlock()
-		switch delay = min(delay+200*time.Microsecond, 10*time.Millisecond); {
+		delay = min(delay+200*time.Microsecond, 10*time.Millisecond)
+		switch {
 		case p == b && calls[1] == nil:
 			calls[1] = r.begin(b, second)
 		case !works && calls[1] == nil && !mayMiss:
-			return calls, r.giveUp(unreached, r.fault.missed())
+			return refusals, r.giveUp(judge.Unreached, r.fault.Missed())
 		case !works && calls[1] == nil:
-			r.mu.Lock()
-			r.fault.isHit, r.turn = true, b
-			r.mu.Unlock()
+			r.locked(func() { r.fault.Phase, r.turn = fault.Over, b })
 		case !works && !rivalWorks:
-			return calls, r.endRace(calls, first)
+			return r.endRace(calls)
 		case r.checkTime(calls[0], 2) != nil:
 		case !works:
 			r.handOver(p, "")
@@ -70,26 +57,19 @@ func (r *run) race(first, second *work, mayMiss bool) (calls [2]*call, err error
 			r.handOver(p, "waits for something")
 		}
 	}
-	return calls, r.err()
+	return refusals, r.err()
 }
 
 // endRace waits for the calls of processes that no longer work.
-func (r *run) endRace(calls [2]*call, first *work) (err error) {
-	for _, c := range calls {
+func (r *run) endRace(calls [2]*call) (refusals [2]error, err error) {
+	for i, c := range calls {
 		if err := r.await(c); err != nil {
-			return err
+			return refusals, err
 		}
+		refusals[i] = c.err
 	}
-	r.mu.Lock()
-	second := r.rivals[1]
-	r.rivals = nil
-	r.mu.Unlock()
-	if r.isProgram() { // the first may have exited, or may find rows that the second has left
-		if err = r.stop(second); err == nil {
-			calls[0].err, err = r.perform(first)
-		}
-	}
-	return err
+	r.locked(func() { r.rivals = nil })
+	return refusals, nil
 }
 
 // handOver gives the turn of p to its rival.
@@ -97,16 +77,43 @@ func (r *run) handOver(p *Process, why string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.turn == p {
-		r.story.waits(p, why)
+		r.story.Waits(p.name, why)
 		r.giveTurn(r.rivalOf(p))
 	}
 }
 
-// The callers of the next three methods hold r.mu.
+// isBlocked reports whether a request of p waits for a lock.
+func (r *run) isBlocked(p *Process) bool {
+	var sessions []step.Session
+	r.locked(func() {
+		for s := range p.sessions {
+			sessions = append(sessions, s)
+		}
+	})
+	for _, s := range sessions {
+		isBlocked, err := s.IsBlocked()
+		if err != nil {
+			r.giveUp(judge.Misuse, err.Error())
+		}
+		if isBlocked {
+			return true
+		}
+	}
+	return false
+}
+
+// The callers of the remaining methods hold r.mu.
 
 func (r *run) giveTurn(p *Process) {
 	r.turn = p
 	r.changed.Broadcast()
+}
+
+// yield gives the turn of p to its rival, if it has one that is at work.
+func (r *run) yield(p *Process) {
+	if rival := r.rivalOf(p); rival != nil && rival.Phase == idle.Working && r.turn == p {
+		r.giveTurn(rival)
+	}
 }
 
 // rivalOf returns nil outside a race.
@@ -123,11 +130,11 @@ func (r *run) rivalOf(p *Process) *Process {
 func (r *run) awaitTurn(p *Process) bool {
 	rival := r.rivalOf(p)
 	for {
-		for p.phase == working && r.turn != p {
+		for p.Phase == idle.Working && r.turn != p {
 			r.changed.Wait()
 		}
-		if p.phase == ended || rival == nil || len(rival.sessions) == 0 {
-			return p.phase != ended
+		if p.Phase == idle.Ended || rival == nil || len(rival.sessions) == 0 {
+			return p.Phase != idle.Ended
 		}
 		r.mu.Unlock()
 		isBlocked := r.isBlocked(rival)
@@ -136,27 +143,7 @@ func (r *run) awaitTurn(p *Process) bool {
 		}
 		r.mu.Lock()
 		if isBlocked && r.turn == p {
-			return p.phase != ended
+			return p.Phase != idle.Ended
 		}
 	}
-}
-
-// isBlocked reports whether a request of p waits for a lock.
-func (r *run) isBlocked(p *Process) bool {
-	r.mu.Lock()
-	var pids []postgres.PID
-	for pid := range p.sessions {
-		pids = append(pids, pid)
-	}
-	r.mu.Unlock()
-	for _, pid := range pids {
-		isBlocked, err := r.server.IsBlocked(pid)
-		if err != nil {
-			r.giveUp(misuse, "asking PostgreSQL for its locks: "+err.Error())
-		}
-		if isBlocked {
-			return true
-		}
-	}
-	return false
 }

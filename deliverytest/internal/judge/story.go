@@ -1,4 +1,4 @@
-package deliverytest
+package judge
 
 import (
 	"fmt"
@@ -10,15 +10,15 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/result"
 )
 
-// A story is what has happened in a run.
-type story struct {
+// A Story is what has happened in a run. Its methods take the letter of a process.
+type Story struct {
 	lines []line
-	// isBrief leaves out the steps, while the run does what the undisturbed one does.
-	isBrief bool
+	// IsBrief leaves out the steps, while the run does what the undisturbed one does.
+	IsBrief bool
 	// output holds the last lines that programs have printed.
 	output []string
 	// traced is the last process that has printed the stacks of its goroutines.
-	traced *Process
+	traced string
 }
 
 type line struct {
@@ -26,38 +26,44 @@ type line struct {
 	count                 int
 }
 
-// event adds a line for p, or for no process if that is nil. It counts a line that repeats the last one.
-func (s *story) event(p *Process, text, remark string) {
-	l := line{" ", text, remark, 1}
-	if p != nil {
-		l.process = p.name
-	}
-	if n := len(s.lines); n > 0 && s.lines[n-1] == (line{l.process, text, remark, s.lines[n-1].count}) {
+// Nobody stands for the process of an event that has none.
+const Nobody = " "
+
+// Event adds a line. It counts a line that repeats the last one.
+func (s *Story) Event(p, text, remark string) {
+	if n := len(s.lines); n > 0 && s.lines[n-1] == (line{p, text, remark, s.lines[n-1].count}) {
 		s.lines[n-1].count++
 	} else {
-		s.lines = append(s.lines, l)
+		s.lines = append(s.lines, line{p, text, remark, 1})
 	}
 }
 
-// step adds a line for a step, and returns the index of the last line.
-func (s *story) step(p *Process, text, remark string) int {
-	if !s.isBrief || remark != "" {
-		s.event(p, "    "+result.Short(text), remark)
+// Step adds a line for a step, and returns the index of the last line.
+func (s *Story) Step(p, text, remark string) int {
+	if !s.IsBrief || remark != "" {
+		s.Event(p, "    "+result.Short(text), remark)
 	}
 	return len(s.lines) - 1
 }
 
-func (s *story) lastLine() string { return strings.TrimSpace(s.lines[len(s.lines)-1].text) }
+// LastLine returns the text of the last line, which must exist.
+func (s *Story) LastLine() string { return strings.TrimSpace(s.lines[len(s.lines)-1].text) }
 
-func (s *story) hasGrownSince(index int) bool { return len(s.lines) > index+1 }
+// Crashes is told that p ends, after the step with the given index has hung.
+func (s *Story) Crashes(p string, index int) {
+	if len(s.lines) > index+1 {
+		s.lines[index].remark = "HANGS"
+		s.Event(p, "    (still without an answer to that)", "the process CRASHES")
+	}
+}
 
 var (
 	colors       = regexp.MustCompile(`\x1b\[[0-9;]*[a-zA-Z]`)
 	traceHeading = regexp.MustCompile(`^goroutine \d+ .*:$`)
 )
 
-// prints adds a line to the output of p.
-func (s *story) prints(p *Process, text string) {
+// Prints adds a line to the output of p.
+func (s *Story) Prints(p, text string) {
 	const kept = 12
 	text = strings.Map(func(c rune) rune {
 		if unicode.IsControl(c) {
@@ -75,25 +81,37 @@ func (s *story) prints(p *Process, text string) {
 	if traceHeading.MatchString(text) {
 		s.traced = p
 	}
-	s.output = append(s.output[max(0, len(s.output)-kept+1):], p.name+" "+result.Short(text))
+	s.output = append(s.output[max(0, len(s.output)-kept+1):], p+" "+result.Short(text))
 }
 
-func (s *story) hasPrinted(text string) bool {
+// HasPrinted reports whether the last output contains text.
+func (s *Story) HasPrinted(text string) bool {
 	return slices.ContainsFunc(s.output, func(line string) bool { return strings.Contains(line, text) })
 }
 
-// waits adds a remark to the last step of p.
-func (s *story) waits(p *Process, why string) {
+// Waits adds a remark to the last step of p.
+func (s *Story) Waits(p, why string) {
 	for i := len(s.lines) - 1; i >= 0 && why != ""; i-- {
-		if s.lines[i].process == p.name {
+		if s.lines[i].process == p {
 			s.lines[i].remark = why
 			return
 		}
 	}
 }
 
+// Explain returns the report for an error of an undisturbed run.
+func (s *Story) Explain(err error) error {
+	switch {
+	case len(s.lines) == 0 && len(s.output) == 0:
+		return err
+	case len(s.lines) == 0:
+		return fmt.Errorf("%w.\n%s", err, s)
+	}
+	return fmt.Errorf("with nothing disturbed, %w.\nWhat happened:\n%s", err, s)
+}
+
 // String returns the lines. Of a long story, it keeps those around each remark, and both ends.
-func (s story) String() string {
+func (s Story) String() string {
 	const context = 20
 	isShown := make([]bool, len(s.lines))
 	for i, l := range s.lines {

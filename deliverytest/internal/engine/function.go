@@ -1,0 +1,265 @@
+package engine
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/fault"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/idle"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/judge"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/plan"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/result"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+)
+
+// A function is the [subject] whose handler and relay the test calls. It has done all when they return.
+type function struct{ *run }
+
+// maxRounds leaves a relay room for an outage, with a backoff after each attempt.
+const maxRounds = 120
+
+func (f function) statement(p *Process, s step.Step) (idle.Request, fault.Kind) {
+	return idle.Request{Step: s}, f.admit(p, s)
+}
+
+func (f function) workFor(p *Process, s step.Step) *work {
+	if p.Phase == idle.Resting {
+		f.giveUpLocked(judge.Misuse, fmt.Sprintf("this step ran although no handler was running: %s\n"+
+			"Work that goes on after the acknowledgement is lost in a crash, so do it before the handler returns.\n"+
+			"If it belongs to a relay, do not run its loop, not even for a limited time, but pass one round to Process.Relay", result.Short(s.Text)))
+		return nil
+	}
+	return p.work // Start has none, and so gets no faults
+}
+
+func (f function) hang(p *Process, s step.Step) {
+	if s.Kind == step.Publish && slices.ContainsFunc(p.links, isBroker) { // only a real client may let it go on without an answer
+		f.sleepUnlocked(p, idle.Reaction)
+	}
+}
+
+func (f function) task(p *Process, w *work) func() error {
+	call := func() error { return p.handle(p.ctx, w.Message) }
+	if relay := p.relay; w.IsRelay {
+		call = func() error { return relay(p.ctx) }
+		f.story.Event(p.name, "runs its relay", "")
+	} else {
+		f.gets(p, w.Message)
+	}
+	if w.hasReturned = false; !slices.ContainsFunc(p.links, isBroker) {
+		return call
+	}
+	return func() error { // a client that waits for no answer may not have sent its message yet
+		err := call()
+		f.locked(func() {
+			w.hasReturned = p.Phase != idle.Ended
+			p.Acts(time.Now())
+		})
+		p.awaitRest(f.quiet) // the run keeps any problem
+		return err
+	}
+}
+
+// quiet returns how long a client of a broker may still hold a message.
+func (f function) quiet() time.Duration {
+	if f.watch.IsUnacknowledged {
+		return idle.Reaction
+	}
+	return 0
+}
+
+func (f function) finish(p *Process, w *work, err error) error {
+	switch {
+	case p.Phase == idle.Ended && w.hasReturned: // the crash has come after the answer
+		if err == nil {
+			f.story.Event(p.name, "had returned nil by then, without waiting for that", "")
+		}
+		return err
+	case p.Phase == idle.Ended: // a dead process returns nothing
+		return errEnded
+	case err != nil:
+		f.story.Event(p.name, "returns the error: "+result.Short(err.Error()), "")
+	case w.IsRelay: // a round has no acknowledgement
+	case f.fault.MeetReturn(w.Work):
+		f.story.Event(p.name, "returns nil", "the process CRASHES before its acknowledgement")
+		p.end()
+		return errEnded
+	default:
+		f.story.Event(p.name, "returns nil", "")
+	}
+	p.Phase = idle.Resting
+	return err
+}
+
+func (function) mayLease() bool { return true }
+
+func (function) awaited([]result.Result) []result.Result { return nil }
+
+func (f function) perform(w *work) (refusal, err error) {
+	p, err := f.live(nil)
+	if err != nil {
+		return nil, err
+	}
+	c := f.begin(p, w)
+	if err := f.await(c); err != nil {
+		return nil, err
+	}
+	return c.err, nil
+}
+
+func (f function) settle(message int, want []result.Result) error {
+	_, err := f.drain(relaying(message), want)
+	return err
+}
+
+// drain runs the relay until a round does nothing. Unless the result is then one of want, it lets time pass, and goes
+// on if that has helped. It returns the number of steps at the start, and at the end of each round that did something.
+func (f function) drain(w *work, want []result.Result) (ends []int, err error) {
+	ends = []int{0}
+	if p, err := f.live(nil); err != nil || !p.hasRelay() {
+		return ends, err
+	}
+	before, err := f.snapshot()
+	for round, hasAged := 0, false; err == nil; round++ {
+		if round == maxRounds {
+			return ends, f.giveUp(judge.TimedOut, fmt.Sprintf("the relay still publishes or changes something after %d rounds", maxRounds))
+		}
+		w.hasTried = false
+		_, err = f.perform(w)
+		var after result.Result
+		switch after, err = f.snapshotUnless(err); {
+		case err != nil:
+		case w.hasTried, len(f.diff(before, after)) > 0:
+			hasAged, ends = false, append(ends, len(w.Steps))
+		case hasAged, want == nil, len(f.harms(want, after)) == 0:
+			return ends, nil
+		default:
+			hasAged, err = true, f.age()
+		}
+		before = after
+	}
+	return ends, err
+}
+
+func (p *Process) hasRelay() bool {
+	p.run.mu.Lock()
+	defer p.run.mu.Unlock()
+	return p.relay != nil
+}
+
+func (f function) race(first, second *work, mayMiss bool) (refusals [2]error, err error) {
+	a, err := f.live(nil)
+	if err != nil {
+		return refusals, err
+	}
+	b, err := f.spawn(nil, false)
+	if err != nil {
+		return refusals, err
+	}
+	return f.interleave(a, b, first, second, mayMiss)
+}
+
+func (f function) relayWork(message int) (*work, error) {
+	_, err := f.perform(handling(message))
+	return relaying(message), err
+}
+
+func (f function) checkTime(c *call, multiple time.Duration) error {
+	f.mu.Lock()
+	limit, isRace, isRelay := f.watch.Timeout, f.rivals != nil, f.turn != nil && f.turn.work != nil && f.turn.work.IsRelay
+	f.mu.Unlock()
+	hint := ""
+	switch {
+	case time.Since(c.began) <= multiple*limit:
+		return nil
+	case isRace:
+		hint = ". It may wait for the other replica through a lock in memory, which real replicas do not share"
+	case isRelay:
+		hint = ". Relay needs one round, and not the loop"
+	}
+	return f.giveUp(judge.TimedOut, c.overdue(limit)+f.whyStuck(hint))
+}
+
+func (f function) deliverOnce() (ref reference, err error) {
+	now, err := f.snapshot()
+	ref.results = append(ref.results, now)
+	relayActs := false
+	for i := 0; i < len(f.Messages) && err == nil; i++ {
+		w, relay := handling(i), relaying(i)
+		if refusal, err := f.perform(w); err != nil || refusal != nil {
+			return ref, cmp.Or(err, fmt.Errorf("%s fails: %w", f.Question.NameOf(i), refusal))
+		}
+		handled, err := f.snapshot()
+		if err != nil {
+			return ref, err
+		}
+		ends, err := f.drain(relay, nil)
+		if now, err = f.snapshotUnless(err); err != nil {
+			return ref, err
+		}
+		// A relay that only marks its rows has sent nothing, or not through Publish.
+		isNew := func(source string) bool { return !slices.Contains(handled.Sources(), source) }
+		relayActs = relayActs || slices.ContainsFunc(relay.Steps, step.Is(step.Publish)) || slices.ContainsFunc(now.Sources(), isNew)
+		last := len(ends) - 1
+		ref.results, ref.Works = append(ref.results, now), append(ref.Works, plan.Work{
+			Handler: w.Routed(len(w.Steps)), Relay: relay.Routed(ends[last]), FirstRound: relay.Routed(ends[min(1, last)]), Acks: []string{step.Acknowledgement},
+		})
+	}
+	switch {
+	case err != nil:
+	case now.Count(f.DeadLetters) > 0:
+		err = errDeadLetter
+	case f.current.hasRelay() && !relayActs:
+		err = errors.New("the relay sends nothing. The handler may not have stored a row that it selects, or it may not send through Process.Publish")
+	}
+	return ref, err
+}
+
+// makeFunctionReference sets t.reference.
+func (t *Test) makeFunctionReference() error {
+	r, err := t.newRun(t.template)
+	if err != nil {
+		return err
+	}
+	t.kept = append(t.kept, r)
+	// A second process stands by. If steps come through that one, Start has set a global.
+	r.isShared, r.watch.IsUnacknowledged = true, true
+	if _, err = r.live(nil); err == nil {
+		_, err = r.spawn(nil, false)
+	}
+	if err == nil {
+		t.reference, err = r.undisturbed()
+	}
+	if err = cmp.Or(r.err(), err); err != nil {
+		return r.explain(cmp.Or(t.staleConnection(r), err))
+	}
+	r.locked(func() { t.first, t.isShared, t.ended = r, r.hasCrossed, time.Now() })
+	handlers, relays := t.Steps()
+	t.isUnacknowledged = slices.ContainsFunc(slices.Concat(handlers, relays), func(s step.Step) bool { return s.Risk == step.Unconfirmed })
+	if err := t.learn(t.template); err != nil {
+		return err
+	}
+	if t.Setup != nil && !slices.ContainsFunc(handlers, step.Step.IsStatement) {
+		err = errors.New("the handler sends no statement through Process.URL. It may return early, or use another database. " + openAnew + ". If it needs none, leave out Setup")
+	}
+	return t.checkReference(err)
+}
+
+// staleConnection returns an error if the run r has failed because the service has kept a connection to the template.
+func (t *Test) staleConnection(r *run) error {
+	wasReused := func(p *Process) bool {
+		return len(p.linksTo(func(l *link) bool { return isStore(l) && l.Usage().Late > 0 })) > 0
+	}
+	if !slices.ContainsFunc(t.kept[0].processes, wasReused) || r.current == nil {
+		return nil
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if w := r.current.work; w == nil || slices.ContainsFunc(w.Steps, step.Step.IsStatement) {
+		return nil
+	}
+	return errors.New("the service uses a connection of Setup, or of an earlier call of Start. " + openAnew)
+}

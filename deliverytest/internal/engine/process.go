@@ -1,0 +1,161 @@
+package engine
+
+import (
+	"context"
+	"errors"
+	"sync"
+	"time"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/command"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/idle"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/judge"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/result"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+)
+
+// A Handler handles the message with the given index.
+type Handler func(ctx context.Context, message int) error
+
+// A Process is one instance of the service, from its start to its crash or the end of the run. It is a [step.Host].
+type Process struct {
+	run    *run
+	name   string // a letter
+	ctx    context.Context
+	cancel context.CancelFunc
+	handle Handler
+	// letOthersStart ends its exclusive use of Start.
+	letOthersStart func()
+
+	// The fields below are guarded by run.mu.
+	*idle.Tracker
+	// work is what it is doing, or has done last.
+	work     *work
+	relay    func(context.Context) error
+	cleanups []func()
+	links    []*link
+	// sessions counts the outstanding requests of each session that has any.
+	sessions map[step.Session]int
+	// missing is what the run is waiting for it to do.
+	missing string
+
+	// Only a program has these. ports holds those on which its commands serve, and
+	// isHeld reports whether one of its routines has had to wait for a race to begin.
+	commands []*command.Command
+	reserved []*command.Port
+	ports    []int
+	isHeld   bool
+}
+
+// A work is a [step.Work] in progress.
+type work struct {
+	*step.Work
+	// For a function, hasTried reports whether the present round has published or met a fault, so that
+	// another must follow, and hasReturned whether its call has returned in a live process.
+	hasTried, hasReturned bool
+
+	// For a program, isGiven reports whether the handler has been called, and refusal is its result.
+	isGiven bool
+	refusal error
+	// hasArrived reports whether the message has reached the broker, or the request the program.
+	hasArrived bool
+	// chances counts those that it has had at rest.
+	chances int
+}
+
+func handling(message int) *work { return &work{Work: step.NewWork(message, false)} }
+func relaying(message int) *work { return &work{Work: step.NewWork(message, true)} }
+
+func (p *Process) is(phase idle.Phase) bool {
+	p.run.mu.Lock()
+	defer p.run.mu.Unlock()
+	return p.Phase == phase
+}
+
+// end takes all effects from p, as a crash does. The caller holds run.mu.
+func (p *Process) end() {
+	p.Phase = idle.Ended
+	for _, c := range p.commands {
+		c.Kill()
+	}
+	for _, l := range p.links {
+		l.Cut()
+	}
+	p.cancel()
+	p.run.changed.Broadcast()
+}
+
+// sleep reports whether p is still alive after the given time.
+func (p *Process) sleep(d time.Duration) bool { return !closesWithin(p.ctx.Done(), d) }
+
+// Refuse ends the run, since the test is at fault. It does nothing after the end of p.
+func (p *Process) Refuse(why string) {
+	p.run.locked(func() {
+		if p.Phase != idle.Ended {
+			p.run.giveUpLocked(judge.Misuse, why)
+		}
+	})
+}
+
+// Cleanup registers a function to call when p has ended.
+func (p *Process) Cleanup(f func()) { p.run.locked(func() { p.cleanups = append(p.cleanups, f) }) }
+
+// Relay registers one round of the relay of a function.
+func (p *Process) Relay(round func(context.Context) error) { p.run.locked(func() { p.relay = round }) }
+
+// Publish is a step that adds a message to the result, without a broker.
+func (p *Process) Publish(topic string, body any) error {
+	row, err := result.Message(body)
+	if err != nil {
+		p.run.giveUp(judge.Misuse, "the message to "+topic+" cannot be encoded: "+err.Error())
+		return err
+	}
+	s := step.Publishing(step.Message{Topic: topic}, step.NoRisk)
+	s.Server = "the broker"
+	return p.Step(s, func() error {
+		p.run.locked(func() { p.run.addMessage(p, topic, row) })
+		return nil
+	})
+}
+
+var (
+	errInjected = errors.New(step.InjectedFailure)
+	errEnded    = errors.New("deliverytest: the process has ended")
+	errorFor    = map[step.Verdict]error{step.Fail: errInjected, step.Cut: errEnded}
+)
+
+// Step makes call the step s, for which there is no proxy.
+func (p *Process) Step(s step.Step, call func() error) error {
+	p.run.mu.Lock()
+	effect := p.run.admit(p, s)
+	p.run.mu.Unlock()
+	if err := errorFor[effect.Before]; err != nil {
+		return err
+	}
+	if err := call(); err != nil {
+		return err
+	}
+	return errorFor[effect.After]
+}
+
+// A state is data of the test that outlasts a crash.
+type state struct {
+	once   sync.Once
+	value  any
+	encode func() ([]byte, error)
+}
+
+// State returns the value with the given name. The first call in each run creates it, with the function for its JSON.
+func (p *Process) State(name string, create func() (value any, encode func() ([]byte, error))) any {
+	r := p.run
+	r.mu.Lock()
+	if r.states[name] == nil {
+		r.states[name] = new(state)
+	}
+	s := r.states[name]
+	r.mu.Unlock()
+	s.once.Do(func() {
+		value, encode := create()
+		r.locked(func() { s.value, s.encode = value, encode })
+	})
+	return s.value
+}

@@ -1,0 +1,301 @@
+package engine
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/command"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/fault"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/idle"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/judge"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/result"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+)
+
+// A program is the [subject] that runs by itself. The test gives it a message, and waits for its rest.
+type program struct {
+	*run
+	// isPreparing is set while a command is built or waits for its port, when no time counts. It is guarded by run.mu.
+	isPreparing bool
+}
+
+// becomeProgram makes a program with the given habits the subject of r.
+func (r *run) becomeProgram(habits *idle.Habits) {
+	r.become(&program{run: r}, 20*time.Second, 6) // the test must wait out its backoff
+	r.watch.Habits, r.relay = habits, judge.Relay{IsConcurrent: true, ReadsOutbox: habits.ReadsOutbox()}
+	_, relays := r.ref.Steps()
+	for _, s := range relays {
+		if s.Kind == step.Publish {
+			r.relay.Topics = append(r.relay.Topics, s.Message.Topic)
+		}
+	}
+}
+
+func (g *program) statement(p *Process, s step.Step) (q idle.Request, effect fault.Kind) {
+	switch q = p.Sends(s, time.Now()); {
+	case q.IsStep:
+		return q, g.admit(p, q.Step)
+	case q.IsRoutine && p.work != nil:
+		effect = g.fault.MeetPoll(p.Work, q.PollName())
+	}
+	if effect.GivesError() {
+		g.story.Step(p.name, s.Text, effect.Remark)
+		p.Advances(time.Now())
+		return q, effect
+	}
+	// The relay of the second process in a race must not take the rows that the first is to be paused with.
+	for q.IsRoutine && p.IsStandby && p.Phase != idle.Working && p.Phase != idle.Ended {
+		p.isHeld = true
+		g.changed.Wait()
+	}
+	if !g.awaitTurn(p) {
+		return q, cut
+	}
+	return q, effect
+}
+
+// workFor takes any step for one of the latest work, since a program has no calls.
+func (g *program) workFor(p *Process, _ step.Step) *work {
+	const maxSteps = 5000 // ends a loop that has no pause
+	if p.work != nil && len(p.work.Steps) >= maxSteps {
+		g.giveUpLocked(judge.TimedOut, fmt.Sprintf("the program keeps repeating its steps, and has made %d of them", maxSteps))
+		return nil
+	}
+	return p.work
+}
+
+func (g *program) hang(p *Process, s step.Step) {
+	w := &g.watch
+	deadline := time.Now().Add(w.Patience())
+	g.sleepWhile(p, func() bool {
+		isOverdue := g.fault.Kind == fault.Delay && !time.Now().Before(deadline) // the next request may wait for the step that hangs
+		return g.fault.IsOvertaken && !isOverdue
+	})
+	d := w.HangTime(s)
+	if d == 0 {
+		return
+	}
+	w.Progress, deadline = time.Now().Add(d+w.Patience()), time.Now().Add(w.Patience())
+	// An acknowledgement that is known to come early is waited for, however slow the machine is.
+	g.sleepWhile(p, func() bool {
+		return w.IsUnacknowledged && p.work.Counts[step.Acknowledgement] == 0 && time.Now().Before(deadline)
+	})
+	g.sleepUnlocked(p, d)
+	w.Progress = time.Now()
+}
+
+func (g *program) task(p *Process, w *work) func() error {
+	switch {
+	case w.IsRelay && p.IsStandby: // the first process has done that all along
+		g.story.Event(p.name, "runs its relay", "")
+	case !w.IsRelay && !w.isGiven:
+		g.gets(p, w.Message)
+	}
+	return func() error { return g.attend(p, w) }
+}
+
+// attend gives p the message of w, unless an earlier process has had it, and waits for its rest.
+func (g *program) attend(p *Process, w *work) error {
+	if !w.IsRelay && !w.isGiven {
+		if err := p.waitFor(func() (string, error) { return closedPort(p.ports...), nil }); err != nil {
+			return err
+		}
+		g.locked(func() {
+			w.isGiven, w.hasArrived = true, true // unless the handler then waits for a subscription
+			p.Advances(time.Now())
+		})
+		w.refusal = g.answer(p, w, p.handle(p.ctx, w.Message))
+		if g.fault.IsOvertaken && g.fault.Message == w.Message && w.refusal == nil {
+			w.refusal = g.sendDuringFault(p, w.Message+1)
+		}
+	}
+	if err := p.awaitRest(p.Quiet); err != nil && p.IsStandby { // nobody else reads its broker
+		return err
+	}
+	return w.refusal
+}
+
+// closedPort names what a program must do to serve on the given ports, or returns "".
+func closedPort(ports ...int) string {
+	if i := slices.IndexFunc(ports, func(port int) bool { return !command.IsOpen(port) }); i >= 0 {
+		return fmt.Sprintf("accept connections on the port %d", ports[i])
+	}
+	return ""
+}
+
+// answer records the result of the handler, and returns what the client has seen.
+func (g *program) answer(p *Process, w *work, err error) error {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	switch p.Advances(time.Now()); {
+	case p.Phase == idle.Ended:
+	case err != nil:
+		g.story.Event(p.name, "answers with the error: "+result.Short(err.Error()), "")
+	case w.Delivery == nil: // it was a request
+		effect := g.admit(p, step.Step{Kind: step.Ack, Name: step.Acknowledgement, Text: "answers with a success"})
+		if effect.Before == step.Cut && g.fault.Step == step.Acknowledgement {
+			return errEnded
+		}
+	}
+	return err
+}
+
+// sendDuringFault sends a further message once the step of the fault hangs.
+func (g *program) sendDuringFault(p *Process, message int) error {
+	err := p.waitFor(func() (string, error) {
+		g.mu.Lock()
+		defer g.mu.Unlock()
+		if !g.fault.IsHit() {
+			return "make the step " + g.fault.Step, nil
+		}
+		g.gets(p, message)
+		return "", nil
+	})
+	if err == nil {
+		err = p.handle(p.ctx, message)
+	}
+	g.locked(func() {
+		g.fault.IsOvertaken = false
+		p.Advances(time.Now())
+	})
+	return err
+}
+
+// finish adds nothing to the story, since the answer or acknowledgement was a step. After a crash, the handler has seen that.
+func (g *program) finish(p *Process, _ *work, err error) error {
+	if p.IsStandby { // its relay would go on after the race
+		p.end()
+	} else if p.Phase != idle.Ended {
+		p.Phase = idle.Resting
+	}
+	return err
+}
+
+func (g *program) mayLease() bool { return g.watch.MayRelay() }
+
+func (g *program) awaited(want []result.Result) []result.Result { return want }
+
+// restart returns the current process, or starts one that takes over its work.
+func (g *program) restart() (*Process, error) {
+	if g.current == nil {
+		return g.live(nil)
+	}
+	return g.live(g.current.work)
+}
+
+func (g *program) perform(w *work) (refusal, err error) {
+	for restarts := 0; restarts <= 2*g.fault.Attempts; restarts++ {
+		p, err := g.restart()
+		if err != nil {
+			return nil, err
+		}
+		c := g.begin(p, w)
+		if err := g.await(c); err != nil {
+			return nil, err
+		}
+		if !p.is(idle.Ended) { // otherwise the broker delivers again, or the relay goes on
+			return c.err, nil
+		}
+	}
+	return nil, g.giveUp(judge.Exited, "the program exits each time that it is started again")
+}
+
+// settle gives a program at rest its chances to reach one of the results in want: stored
+// times pass, so that leases and backoffs end, and then it may do more from memory.
+func (g *program) settle(_ int, want []result.Result) error {
+	for hasAged := false; want != nil; {
+		got, err := g.snapshot()
+		if err != nil {
+			return err
+		}
+		harms := g.harms(want, got)
+		if len(harms) == 0 {
+			return nil
+		}
+		if n, err := g.countDeadLetters(); err != nil || n > g.parked {
+			return err
+		}
+		p := g.current
+		g.mu.Lock()
+		w, steps := p.work, len(p.work.Steps)
+		g.watch.IsStranded = g.fault.IsInRelay && slices.ContainsFunc(harms, func(d result.Difference) bool { return g.watch.IsPolled(d.Source) })
+		g.mu.Unlock()
+		if !hasAged {
+			err = g.age()
+		} else if !p.actsInTime() {
+			return g.err()
+		}
+		if err == nil {
+			_, err = g.perform(w)
+		}
+		if err != nil {
+			return err
+		}
+		g.locked(func() { hasAged = len(w.Steps) == steps })
+		if w.chances++; w.chances == maxRounds {
+			return g.giveUp(judge.TimedOut, "the program keeps working, and does not reach the right result")
+		}
+	}
+	return nil
+}
+
+func (g *program) race(first, second *work, mayMiss bool) (refusals [2]error, err error) {
+	if _, err := g.perform(relaying(-1)); err != nil { // if its relay has a leader, that must be the first
+		return refusals, err
+	}
+	b, err := g.spawn(nil, true)
+	if err == nil {
+		refusals, err = g.interleave(g.current, b, first, second, mayMiss)
+	}
+	if err == nil {
+		err = g.stop(b)
+	}
+	if err == nil { // the first may have exited, or may find rows that the second has left
+		refusals[0], err = g.perform(first)
+	}
+	return refusals, err
+}
+
+// relayWork returns the work for the message itself, since the relay follows by itself.
+func (g *program) relayWork(message int) (*work, error) { return handling(message), nil }
+
+// checkTime counts the time without progress, and says what the program has failed to do.
+func (g *program) checkTime(c *call, multiple time.Duration) error {
+	g.mu.Lock()
+	limit, p := multiple*g.watch.Timeout+g.watch.Slack(), g.processes[len(g.processes)-1]
+	if time.Since(c.began) <= limit || time.Since(g.watch.Progress) <= limit || g.isPreparing {
+		g.mu.Unlock()
+		return nil
+	}
+	if p.Phase != idle.Starting && g.turn != nil {
+		p = g.turn
+	}
+	what, w, isFirst, last := p.missing, p.work, g.watch.Learner != nil, ""
+	isStarting, isCircling := p.Phase == idle.Starting || w == nil, w != nil && w.Counts.Max() > g.fault.Refusals.Max()+2
+	if w != nil && len(w.Steps) > 0 {
+		last = ". The last that has happened is: " + g.story.LastLine()
+	}
+	isUnsettled := last != "" && w.Delivery != nil && w.Counts[step.Acknowledgement] == 0
+	g.mu.Unlock()
+
+	limit = limit.Round(time.Second)
+	text, hint := fmt.Sprintf("the program does not %s within %v", what, limit), g.whyStuck("")
+	if isFirst {
+		hint += p.unconnected()
+	}
+	switch {
+	case what == "":
+		return g.giveUp(judge.TimedOut, fmt.Sprintf("the Handler or Start has not returned within %v", limit)+hint)
+	case isStarting:
+		return g.giveUp(judge.Misuse, text+". If it takes longer, raise Timeout"+hint)
+	case isCircling:
+		return g.giveUp(judge.TimedOut, text+", but keeps repeating its steps")
+	case isUnsettled && !g.isBlocked(p):
+		if text += ", nor try it again"; w.Delivery.Log != "" {
+			text += ". The commit of a later message would cover it"
+		}
+		return g.giveUp(judge.Unacknowledged, text+". If it waits longer on purpose, raise Timeout")
+	}
+	return g.giveUp(judge.TimedOut, text+last+hint)
+}

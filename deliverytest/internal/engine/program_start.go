@@ -1,0 +1,198 @@
+package engine
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/command"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/idle"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/judge"
+)
+
+// This file starts the commands of a program, and notices their end.
+
+// A Command says how to run a part of a program.
+type Command struct {
+	Path      string
+	Args, Env []string
+	Dir       string
+	Port      int
+}
+
+// Run starts a command as a part of p, and returns when it is ready. The first one makes a program the subject.
+func (p *Process) Run(c Command) error {
+	r := p.run
+	if !p.is(idle.Starting) {
+		return cmp.Or(r.err(), errors.New("deliverytest: Run must be called in Start"))
+	}
+	p.letOthersStart()
+	r.mu.Lock()
+	if _, isProgram := r.subject.(*program); !isProgram {
+		r.becomeProgram(r.watch.Habits)
+		r.learnHabits()
+	}
+	g := r.subject.(*program)
+	g.isPreparing = true
+	r.mu.Unlock()
+	cmd, err := p.prepareCommand(c)
+	r.locked(func() {
+		g.isPreparing, r.watch.Progress = false, time.Now()
+		if err == nil {
+			err = p.startCommand(cmd, c.Port)
+		}
+	})
+	if err != nil {
+		return err
+	}
+	return p.waitFor(func() (string, error) { return p.unready(c.Port), nil })
+}
+
+// FreePort reserves a port for the program of p.
+func (p *Process) FreePort() int {
+	port, err := command.ReserveFree()
+	if err != nil {
+		p.run.giveUp(judge.Misuse, err.Error())
+		return 0
+	}
+	p.run.locked(func() { p.reserved = append(p.reserved, port) })
+	return port.Number
+}
+
+// prepareCommand builds a command and reserves its port. Both can take any time.
+func (p *Process) prepareCommand(c Command) (*exec.Cmd, error) {
+	if c.Path == "" {
+		return nil, errors.New("the Program has no Path")
+	}
+	if i := slices.IndexFunc(c.Env, func(v string) bool { return strings.Index(v, "=") < 1 }); i >= 0 {
+		return nil, fmt.Errorf("element %d of Env does not have the form NAME=VALUE", i)
+	}
+	path, err := filepath.Abs(c.Path)
+	if err != nil {
+		return nil, err
+	}
+	binary, err := p.run.builder.Build(path)
+	if err != nil {
+		return nil, err
+	}
+	cmd := exec.Command(binary.Path, c.Args...)
+	cmd.Dir, cmd.Env = cmp.Or(c.Dir, binary.Root), append([]string{}, c.Env...) // nil would inherit
+	return cmd, p.reserveFixed(c.Port)
+}
+
+// reserveFixed waits until no other test uses a port, unless that is from FreePort.
+func (p *Process) reserveFixed(number int) error {
+	r := p.run
+	r.mu.Lock()
+	isFree := slices.ContainsFunc(p.reserved, func(port *command.Port) bool { return port.Number == number })
+	r.mu.Unlock()
+	switch {
+	case number == 0, isFree:
+		return nil
+	case number < 0, number > 65535:
+		return fmt.Errorf("the Port %d is not valid", number)
+	}
+	const patience = 10 * time.Minute
+	port, err := command.Reserve(number)
+	for began := time.Now(); err != nil; port, err = command.Reserve(number) {
+		if !p.sleep(100*time.Millisecond) || time.Since(began) > patience {
+			return fmt.Errorf("tests take turns at the Port by holding its UDP twin: %w", err)
+		}
+	}
+	r.locked(func() { p.reserved, r.fixedPort = append(p.reserved, port), number })
+	if command.IsOpen(number) {
+		return fmt.Errorf("something else listens on the port %d, and would get the requests of the test", number)
+	}
+	return nil
+}
+
+// startCommand starts cmd. The caller holds run.mu.
+func (p *Process) startCommand(cmd *exec.Cmd, port int) error {
+	if p.Phase == idle.Ended {
+		return errEnded
+	}
+	for _, l := range p.links {
+		if isBroker(l) && len(p.commands) == 0 { // so far, only the test has connected
+			l.own = l.Usage().Total
+		}
+	}
+	r := p.run
+	c, err := command.Start(cmd, func(line string) { r.locked(func() { r.story.Prints(p.name, line) }) }, p.exited)
+	if err != nil {
+		return err
+	}
+	if p.commands = append(p.commands, c); port != 0 {
+		p.ports = append(p.ports, port)
+	}
+	return nil
+}
+
+// exited is told that a command of p has ended.
+func (p *Process) exited(state *os.ProcessState) {
+	r := p.run
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	switch {
+	case p.Phase == idle.Ended: // the test has killed it
+	case r.fault.IsHit(): // as after log.Fatal; a supervisor would start it again
+		r.story.Event(p.name, "exits with "+state.String(), "")
+		p.end()
+	case p.work == nil && r.story.HasPrinted("address already in use"):
+		r.giveUpLocked(judge.Misuse, "the program exits, since its port is in use. Give it one from Process.FreePort, or name its fixed one in Program.Port")
+	case p.work == nil:
+		r.giveUpLocked(judge.Misuse, "the program exits as it starts, with "+state.String())
+	default:
+		r.giveUpLocked(judge.Exited, "the program exits with "+state.String())
+	}
+}
+
+// unready returns what p must do to count as started, or "".
+func (p *Process) unready(port int) string {
+	r := p.run
+	r.mu.Lock()
+	learner, isHeld := r.watch.Learner, p.isHeld
+	r.mu.Unlock()
+	switch {
+	case isHeld, p.IsStandby && r.isBlocked(p): // it can get no further until it has its turn
+		return ""
+	case port != 0:
+		return closedPort(port)
+	case learner == nil: // its tables exist, and the statements of its start are known
+		return ""
+	case slices.ContainsFunc(p.linksTo(isBroker), func(l *link) bool { return l.consumer.IsSubscribed() }):
+		return ""
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if learner.AdoptPolls() {
+		return ""
+	}
+	return "open a Port, subscribe to a broker or poll the database twice"
+}
+
+// isUnused reports whether a program has made no connection to an address that it was given. The caller holds run.mu.
+func isUnused(l *link) bool { return l.Usage().Total == l.own }
+
+// unconnected returns a sentence about such addresses, or "".
+func (p *Process) unconnected() string {
+	var stores, others []string
+	for _, l := range p.linksTo(func(l *link) bool { return len(p.commands) > 0 && isUnused(l) }) {
+		if isStore(l) {
+			stores = append(stores, l.product.Name)
+		} else {
+			others = append(others, l.product.Name)
+		}
+	}
+	if stores == nil && others == nil {
+		return ""
+	}
+	return ".\nIt has not connected to the address that the test has for " + strings.Join(append(stores, others...), " and ") + ". " + checkEnv
+}
+
+const checkEnv = "Check the names in Env, and whether a file such as .env overrides them"

@@ -1,0 +1,198 @@
+package engine
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/idle"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/plan"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/result"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+)
+
+// This file makes the template, and checks that the undisturbed run can be the measure of all others.
+
+// traits holds what a run has found out about the service, and passes on to the later ones.
+type traits struct {
+	// habits is nil for a function.
+	habits *idle.Habits
+	// isShared reports whether a process may use the connections of another, as it does if Start sets a global.
+	// If that or fixedPort is set, the runs take turns.
+	isShared  bool
+	fixedPort int
+	// isUnacknowledged reports whether the service does something that no acknowledgement or answer waits for.
+	isUnacknowledged bool
+}
+
+// A template is the data that each run starts from.
+type template struct {
+	stores map[*step.Product]step.Store
+	rows   map[string][]string
+	seed   result.Seed
+	traits
+}
+
+func (t *Test) newTemplate() (*template, error) {
+	r, err := t.newRun(nil)
+	if err != nil {
+		return nil, err
+	}
+	t.kept = append(t.kept, r) // its ports tell whether a later run uses a connection of Setup
+	if t.Setup != nil {
+		p, _ := r.newProcess() // a new run has no problem
+		if err := r.prepare("Setup", func() error { return t.Setup(p) }); err != nil {
+			return nil, err
+		}
+	}
+	if _, err := r.spawn(nil, false); err != nil { // Start may create tables too
+		return nil, r.explain(err)
+	}
+	r.stopAll()
+	rows, err := r.rows()
+	made := &template{r.stores(), rows, result.NewSeed(rows), traits{fixedPort: r.fixedPort}}
+	if r.watch.Learner != nil {
+		made.habits = r.watch.Lasting()
+	}
+	return made, cmp.Or(r.err(), err, r.eachStore(step.Store.Freeze))
+}
+
+// A reference is what an undisturbed run has done.
+type reference struct {
+	plan.Reference
+	// results holds the result at the start, and after each message.
+	results []result.Result
+}
+
+// after returns the right result after the messages up to i.
+func (ref *reference) after(i int) []result.Result { return ref.results[i+1 : i+2 : i+2] }
+
+// undisturbed starts the service, and delivers each message once.
+func (r *run) undisturbed() (ref reference, err error) {
+	r.locked(func() { r.watch.Mode = idle.Undisturbed })
+	if _, err := r.live(nil); err != nil {
+		return ref, err
+	}
+	return r.subject.deliverOnce()
+}
+
+var errDeadLetter = errors.New("a message ends as a dead letter. If it should, give it a test of its own without DeadLetters, in which that is its effect")
+
+const openAnew = "Start must open the database anew on Process.URL, each time that it is called"
+
+// checkReference returns an error if agreeing with the first run would prove nothing. unused, if set, is one such error.
+func (t *Test) checkReference(unused error) error {
+	r := t.first
+	err := cmp.Or(r.eachStore(checkBypass), unused)
+	for i := 0; i < len(t.Messages) && err == nil; i++ {
+		err = t.checkEffect(i)
+	}
+	if err != nil {
+		return r.explain(cmp.Or(r.err(), err))
+	}
+	return nil
+}
+
+func checkBypass(s step.Store) error {
+	isBypassed, err := s.IsBypassed()
+	if isBypassed {
+		return errors.New("the service connects to the server itself, where no fault can reach it. " + openAnew)
+	}
+	return err
+}
+
+// checkEffect returns an error unless a message changes the result. All runs would otherwise agree.
+func (t *Test) checkEffect(i int) error {
+	changes := t.first.diff(t.results[i], t.results[i+1])
+	if len(changes) == 0 && t.Question == plan.Late && i > 0 { // an earlier one may have led to a final state
+		for _, alone := range t.resultOf(0, i) {
+			changes = t.first.diff(t.results[0], alone)
+		}
+	}
+	isWork := func(d result.Difference) bool { return !result.IsInbox(d.Source) }
+	writesBesideInbox := func(s step.Step) bool {
+		verb, table := verbAndTable(s)
+		return slices.Contains([]string{"INSERT", "UPDATE", "DELETE"}, verb) && !result.IsInbox(table)
+	}
+	what := ""
+	switch {
+	case len(changes) == 0:
+		what = "changes nothing"
+	case !slices.ContainsFunc(changes, isWork) && slices.ContainsFunc(t.Works[i].Handler, writesBesideInbox):
+		what = "changes only " + changes[0].Source
+	default:
+		return nil
+	}
+	return fmt.Errorf("%s succeeds, but %s. The service may take it for a duplicate, its row may be missing, or it may set what is stored already.\n"+
+		"Ignored fields, generated IDs and recent times do not count as changes", t.Question.NameOf(i), what)
+}
+
+// verbAndTable returns the parts of the name of a statement. Both are empty for any other step.
+func verbAndTable(s step.Step) (verb, table string) {
+	if s.IsStatement() {
+		verb, table, _ = strings.Cut(s.Name, " ")
+		table, _, _ = strings.Cut(table, " ")
+	}
+	return verb, table
+}
+
+// resultOf delivers the first messages as usual, and then the others. It returns that result, or none if the service refuses that order.
+func (t *Test) resultOf(first int, others ...int) []result.Result {
+	var got result.Result
+	_, err := t.withRun(t.template, func(r *run) (err error) {
+		if err = r.usual(0, first); err == nil {
+			err = r.deliver(nil, others...)
+		}
+		got, err = r.snapshotUnless(err)
+		return err
+	})
+	if err != nil {
+		return nil
+	}
+	return []result.Result{got}
+}
+
+// learn makes another undisturbed run from a template, and masks the values that it generates differently.
+func (t *Test) learn(from *template) error {
+	t.learned = time.Now()
+	var again reference
+	r, err := t.withRun(from, func(r *run) (err error) {
+		if err = r.eachStore(step.Store.Vary); err == nil {
+			again, err = r.undisturbed()
+		}
+		return err
+	})
+	return t.compareRuns(r, again, err, from == t.template)
+}
+
+// compareRuns masks what differs in the result of r, a further undisturbed run that has ended with err.
+// If it has had the same seed as the first, nothing else may differ.
+func (t *Test) compareRuns(r *run, again reference, err error, hasSameSeed bool) error {
+	const advice = "If the service keeps something in a package-level variable, reset that in Start"
+	switch {
+	case t.first.err() != nil:
+		return t.first.explain(t.first.err())
+	case r == nil:
+		return err
+	case err != nil:
+		return r.explain(fmt.Errorf("a second run does not go like the first: %w.\n%s", err, advice))
+	}
+	for i, want := range t.results {
+		if len(want.Without(t.Ignores)) == len(again.results[i].Without(t.Ignores)) { // the values of a missing row are not generated
+			t.masks.Learn(want, again.results[i])
+		}
+	}
+	if !hasSameSeed { // its seed may have other UUIDs and times, which are not masked
+		return nil
+	}
+	for i, want := range t.results {
+		if harms := r.diff(want, again.results[i]); len(harms) > 0 {
+			return r.explain(fmt.Errorf("two runs end differently, so that nothing can be compared: in the second, %s.\n"+
+				"Make a random choice repeatable, or list it in Ignore. %s", harms[0].Text, advice))
+		}
+	}
+	return nil
+}

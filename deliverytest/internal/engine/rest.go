@@ -1,0 +1,100 @@
+package engine
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/idle"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/judge"
+)
+
+// This file waits for a process. Package idle says what for. Time ends a wait only with a failure.
+
+// waitFor calls missing until that names nothing which p has yet to do. [run.await] limits the time.
+func (p *Process) waitFor(missing func() (string, error)) error {
+	for delay := time.Millisecond; ; delay = min(2*delay, 2*pollInterval) {
+		what, err := missing()
+		if err != nil && !p.is(idle.Ended) {
+			return p.run.giveUp(judge.Misuse, err.Error())
+		}
+		p.run.locked(func() { p.missing = what })
+		if what == "" && err == nil {
+			return nil
+		}
+		if !p.sleep(delay) {
+			return errEnded
+		}
+	}
+}
+
+// awaitRest returns when p is at rest. quiet, which is called with run.mu held, says how long it must have been silent.
+func (p *Process) awaitRest(quiet func() time.Duration) error {
+	r, brokers := p.run, p.linksTo(isBroker)
+	return p.waitFor(func() (poll string, err error) {
+		r.mu.Lock()
+		event, isBusy, wasSettled := p.Events, p.IsBusy() || r.turn != p, p.Settled == p.Events
+		r.mu.Unlock()
+		if isBusy {
+			return "finish a step", nil
+		}
+		isBlocked := p.IsStandby && r.isBlocked(p)
+		r.locked(func() { poll = p.AwaitedPoll(isBlocked, time.Now()) })
+		if poll != "" && wasSettled { // this spares the broker a question
+			return poll, nil
+		}
+		for _, l := range brokers {
+			if what, err := l.consumer.Unsettled(); err != nil {
+				return "", fmt.Errorf("asking %s about its messages: %w", l.product.Name, err)
+			} else if what != "" {
+				return what, p.hurry(l)
+			}
+		}
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		p.Settled = event
+		if poll == "" && !p.Rests(event, quiet(), time.Now()) {
+			return "stop making steps", nil
+		}
+		return poll, nil
+	})
+}
+
+// hurry lets the time pass that p waits for after a fault, while it has not settled a message on l.
+func (p *Process) hurry(l *link) error {
+	var expire, age bool
+	p.run.locked(func() { expire, age = p.Hurry(time.Now()) })
+	if expire {
+		l.consumer.Expire()
+	}
+	if age {
+		return p.run.age()
+	}
+	return nil
+}
+
+// actsInTime reports whether p, which was found to be at rest, ends or makes a step within the patience of its run.
+func (p *Process) actsInTime() bool {
+	for p.sleep(pollInterval) {
+		p.run.mu.Lock()
+		hasActed, isOverdue := p.Events != p.Settled, time.Since(p.Last) > p.run.watch.Patience()
+		p.run.mu.Unlock()
+		if hasActed || isOverdue {
+			return hasActed
+		}
+	}
+	return true
+}
+
+// sleepUnlocked is like [Process.sleep] for a caller that holds r.mu, which it releases meanwhile.
+func (r *run) sleepUnlocked(p *Process, d time.Duration) bool {
+	r.mu.Unlock()
+	defer r.mu.Lock()
+	return p.sleep(d)
+}
+
+// sleepWhile returns when the condition no longer holds, or p has ended. The caller holds r.mu.
+func (r *run) sleepWhile(p *Process, condition func() bool) {
+	for isAlive := true; isAlive && condition(); {
+		isAlive = r.sleepUnlocked(p, pollInterval)
+	}
+}

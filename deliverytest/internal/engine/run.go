@@ -1,0 +1,278 @@
+package engine
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/command"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/fault"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/idle"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/judge"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/result"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+)
+
+// This file starts and ends a run and its processes.
+
+// A run is one execution of the service, on servers of its own.
+type run struct {
+	*Spec
+	builder  *command.Builder
+	seed     result.Seed
+	masks    *result.Masks
+	ref      reference
+	outdated *atomic.Pointer[run]
+	isShared bool
+	servers
+	// over is closed once the run has a problem.
+	over chan struct{}
+
+	// Only the goroutine of the play uses these. current gets the next message, and parked counts the dead letters so far.
+	current *Process
+	parked  int
+	calls   []*call
+
+	mu      sync.Mutex
+	changed sync.Cond // the turn, or the phase of a process
+	// subject does not change after the first call of Start.
+	subject   subject
+	processes []*Process
+	// spawned counts those that Start was called for.
+	spawned int
+	// turn is the process whose steps may go on. In a race, rivals holds both.
+	turn   *Process
+	rivals []*Process
+	// hasCrossed reports whether a process has made a step through another.
+	hasCrossed bool
+	fixedPort  int
+	fault      fault.State
+	watch      idle.Watch
+	relay      judge.Relay
+	story      judge.Story
+	problem    *judge.Problem
+	effects
+}
+
+// A subject is the code under test: a [function] or a [program].
+type subject interface {
+	// The callers of these methods hold run.mu.
+
+	// statement returns what p asks for with s, and what happens to that.
+	statement(p *Process, s step.Step) (idle.Request, fault.Kind)
+	// workFor returns the work that s belongs to. That is nil if s is no step, or has ended the run.
+	workFor(p *Process, s step.Step) *work
+	// hang holds back s, so that what does not wait for it has its chance.
+	hang(p *Process, s step.Step)
+	// task returns the call in which p does w, and finish is told its error. That returns what the broker or the client sees.
+	task(p *Process, w *work) func() error
+	finish(p *Process, w *work, err error) error
+	// mayLease reports whether stored times can matter to it.
+	mayLease() bool
+
+	// The callers of these methods do not.
+
+	// perform does w in the current process. refusal is the error of the call, and err the problem of the run.
+	perform(w *work) (refusal, err error)
+	// settle lets the work that follows a message end. Unless the result is then one of want, it lets time pass.
+	settle(message int, want []result.Result) error
+	// awaited returns want if it may seem done before it has that result although nothing fails, and otherwise nil.
+	awaited(want []result.Result) []result.Result
+	// race lets two processes do the given works, and returns their refusals. See [run.interleave].
+	race(first, second *work, mayMiss bool) ([2]error, error)
+	// relayWork returns the work in which a relay first meets the rows of a message.
+	relayWork(message int) (*work, error)
+	// deliverOnce gives each message once to a service that has started.
+	deliverOnce() (reference, error)
+	// checkTime ends the run if c has had the given multiple of its time.
+	checkTime(c *call, multiple time.Duration) error
+}
+
+// newRun returns a run on a copy of a template, or on empty servers if that is nil.
+func (t *Test) newRun(from *template) (*run, error) {
+	r := &run{Spec: t.Spec, builder: &t.builder, masks: t.masks, outdated: t.outdated, isShared: t.isShared, over: make(chan struct{})}
+	r.open, r.states, r.deduplicated = map[serverKey]step.Server{}, map[string]*state{}, map[[2]string]bool{}
+	r.changed.L, r.watch = &r.mu, idle.Watch{Habits: new(idle.Habits), Fault: &r.fault}
+	r.become(function{r}, 30*time.Second, 12)
+	if from == nil {
+		return r, nil
+	}
+	r.seed, r.ref, r.watch.IsUnacknowledged = from.seed, t.reference, t.isUnacknowledged
+	if t.habits != nil {
+		r.becomeProgram(t.habits)
+	}
+	for product, store := range from.stores {
+		copied, err := store.Copy()
+		if err != nil {
+			r.close()
+			return nil, err
+		}
+		r.open[serverKey{product: product}] = copied
+	}
+	return r, nil
+}
+
+// become sets the subject, and the limits that the test has left to its defaults.
+func (r *run) become(s subject, timeout time.Duration, attempts int) {
+	r.subject, r.watch.Timeout, r.fault.Attempts = s, cmp.Or(r.Timeout, timeout), cmp.Or(r.Attempts, attempts)
+}
+
+func (r *run) locked(f func()) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	f()
+}
+
+// giveUp ends all processes, and returns the first problem of the run.
+func (r *run) giveUp(kind judge.ProblemKind, text string) error {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.giveUpLocked(kind, text)
+}
+
+func (r *run) giveUpLocked(kind judge.ProblemKind, text string) error {
+	if r.problem == nil {
+		r.problem = &judge.Problem{Kind: kind, Text: text}
+		close(r.over)
+	}
+	for _, p := range r.processes {
+		p.end()
+	}
+	return r.problem
+}
+
+// err returns the problem of the run, if it has one.
+func (r *run) err() error {
+	select {
+	case <-r.over:
+		return r.problem
+	default:
+		return nil
+	}
+}
+
+// explain returns the report for an error of an undisturbed run.
+func (r *run) explain(err error) error {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.story.Explain(err)
+}
+
+// newProcess returns a process that has not started yet.
+func (r *run) newProcess() (*Process, error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.problem != nil {
+		return nil, r.problem
+	}
+	p := &Process{Tracker: r.watch.NewTracker(), run: r, sessions: map[step.Session]int{}, letOthersStart: func() {}}
+	p.ctx, p.cancel = context.WithCancel(context.Background())
+	r.processes = append(r.processes, p)
+	return p, nil
+}
+
+// starts lets Start use the environment or a global configuration, although runs go in parallel.
+var starts sync.Mutex
+
+// spawn starts a process. If resumed is not nil, it takes over that work from a program that has ended.
+func (r *run) spawn(resumed *work, isStandby bool) (*Process, error) {
+	p, err := r.newProcess()
+	if err != nil {
+		return nil, err
+	}
+	r.locked(func() {
+		p.name, p.IsStandby = string(rune('A'+r.spawned%26)), isStandby
+		r.spawned++
+		if resumed != nil {
+			p.work, p.Work = resumed, resumed.Work
+			r.story.Event(p.name, "starts", "")
+		}
+	})
+	starts.Lock()
+	p.letOthersStart = sync.OnceFunc(starts.Unlock)
+	defer p.letOthersStart()
+	err = r.prepare("Start", func() (err error) {
+		p.handle, err = r.Start(p)
+		switch {
+		case resumed != nil && p.is(idle.Ended): // it has met the fault again
+			return nil
+		case err == nil && p.handle == nil:
+			return errors.New("it has returned no handler")
+		}
+		return err
+	})
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if p.Phase == idle.Starting {
+		p.Phase = idle.Resting
+	}
+	return p, err
+}
+
+// live returns the current process, or starts one in its place, which then takes over resumed.
+func (r *run) live(resumed *work) (p *Process, err error) {
+	if p := r.current; p != nil {
+		if !p.is(idle.Ended) {
+			return p, nil
+		}
+		if err := r.stop(p); err != nil {
+			return nil, err
+		}
+	}
+	r.current, err = r.spawn(resumed, false)
+	return r.current, err
+}
+
+// stop ends p, waits until the servers have rolled back its work, and runs its cleanups.
+func (r *run) stop(p *Process) error {
+	r.mu.Lock()
+	p.end()
+	cleanups, commands, reserved, links, limit := p.cleanups, p.commands, p.reserved, p.links, r.watch.Timeout
+	p.cleanups, p.reserved = nil, nil
+	r.mu.Unlock()
+	for _, c := range commands {
+		c.Wait()
+	}
+	for _, port := range reserved {
+		port.Release()
+	}
+	for _, l := range links {
+		if l.Wait(); isBroker(l) {
+			l.consumer.Leave()
+		}
+	}
+	slices.Reverse(cleanups)
+	c := r.launch("a function given to Cleanup", func() error {
+		for _, f := range cleanups {
+			f()
+		}
+		return nil
+	}, nil)
+	if !closesWithin(c.done, limit) {
+		return r.giveUp(judge.TimedOut, c.overdue(limit)+". The handler may have left a transaction or a result open")
+	}
+	if c.err != nil {
+		return r.giveUp(judge.Misuse, c.name+" fails: "+c.err.Error())
+	}
+	return nil
+}
+
+// stopAll ends the run, but keeps its servers and its ports.
+func (r *run) stopAll() {
+	r.mu.Lock()
+	processes, limit := slices.Clone(r.processes), r.watch.Timeout
+	for _, p := range processes {
+		p.end()
+	}
+	r.mu.Unlock()
+	for _, c := range r.calls { // only after a problem is one still running, and Go cannot kill it
+		closesWithin(c.done, min(limit, 5*time.Second))
+	}
+	for _, p := range processes {
+		r.stop(p) // the run keeps any problem
+	}
+}

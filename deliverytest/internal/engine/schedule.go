@@ -1,0 +1,98 @@
+package engine
+
+import (
+	"cmp"
+	"sync"
+	"sync/atomic"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/plan"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+)
+
+// This file decides which runs go at once.
+
+// The runs of all tests in a test binary share a capacity, which limits their connections. Those of
+// a function mostly wait for the server, which may have more cores or a slow disk. Those of a
+// program mostly wait for its timers, so that many more can go at once.
+const capacity, functionRuns, programRuns = 96, 6, 32
+
+var (
+	// slots holds the parts of the capacity that are in use. A run takes all of its parts at once, with taking held.
+	slots  = make(chan struct{}, capacity)
+	taking sync.Mutex
+)
+
+// A schedule is the part of a test that lets its runs go in parallel.
+type schedule struct {
+	// share is the part of the capacity that each run takes.
+	share int
+	// oneRun is held by each run if they must take turns.
+	oneRun sync.Mutex
+	// played holds a function for each trial, which plays it at most once.
+	played map[*plan.Trial]func() *playing
+	// workers play trials ahead, until isDone is set.
+	workers sync.WaitGroup
+	isDone  atomic.Bool
+}
+
+// shareFor returns the share of a run whose program needs as many connections as p has had.
+func shareFor(p *Process) (int, error) {
+	const reserved = 15 // for the test itself, and for others
+	share := capacity / programRuns
+	for _, l := range p.linksTo(isStore) {
+		allowed, err := l.server.(step.Store).MaxConnections()
+		if err != nil {
+			return share, err
+		}
+		needed := l.Usage().Peak*3/2 + 2
+		share = min(capacity, max(share, 1+capacity*needed/max(1, allowed-reserved)))
+	}
+	return share, nil
+}
+
+// withRun calls play for a new run, and returns that run when it has ended. It is nil if it could not begin.
+func (t *Test) withRun(from *template, play func(*run) error) (*run, error) {
+	if t.isShared || t.fixedPort != 0 {
+		t.oneRun.Lock()
+		defer t.oneRun.Unlock()
+	}
+	taking.Lock()
+	for range t.share {
+		slots <- struct{}{}
+		defer func() { <-slots }()
+	}
+	taking.Unlock()
+	r, err := t.newRun(from)
+	if err != nil {
+		return nil, err
+	}
+	err = play(r)
+	r.close()
+	return r, cmp.Or(r.err(), err) // the problem of a run is the cause of its other errors
+}
+
+// playAhead starts to make the runs of the trials in parallel, the long ones first.
+func (t *Test) playAhead(trials []*plan.Trial) {
+	t.played = map[*plan.Trial]func() *playing{}
+	queue := make(chan func() *playing, len(trials))
+	for _, isLong := range []bool{true, false} {
+		for _, trial := range trials {
+			if trial.IsLong == isLong {
+				t.played[trial] = sync.OnceValue(func() *playing { return t.play(trial) })
+				queue <- t.played[trial]
+			}
+		}
+	}
+	close(queue)
+	for i := 0; i < capacity/t.share && !t.IsPartial; i++ {
+		t.workers.Add(1)
+		go func() {
+			defer t.workers.Done()
+			for play := range queue {
+				if !t.isDone.Load() && t.outdated.Load() == nil {
+					play()
+				}
+			}
+		}()
+	}
+}

@@ -1,0 +1,112 @@
+package fault
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+)
+
+var (
+	insert = step.Step{Kind: step.Write, Server: "db", Name: "INSERT a"}
+	update = step.Step{Kind: step.Write, Server: "db", Name: "UPDATE b"}
+	poll   = step.Step{Kind: step.Poll, Server: "db", Name: "poll SELECT outbox"}
+	ack    = step.Step{Kind: step.Ack, Name: step.Acknowledgement}
+
+	publish     = step.Step{Kind: step.Publish, Server: "broker", Name: "publish t"}
+	unconfirmed = step.Step{Kind: step.Publish, Server: "broker", Name: "publish u", Risk: step.Unconfirmed}
+	transient   = step.Step{Kind: step.Publish, Server: "broker", Name: "publish v", Risk: step.Transient}
+	unrouted    = step.Step{Kind: step.Publish, Server: "broker", Name: "publish w", IsUnrouted: true}
+)
+
+// TestTable says which steps each row fits. Users store its name.
+func TestTable(t *testing.T) {
+	steps := []step.Step{insert, poll, publish, unconfirmed, transient, unrouted}
+	want := map[string][]step.Step{
+		"crash":           {insert, publish, unconfirmed, transient, unrouted},
+		"no confirmation": {unconfirmed},
+		"failure":         {insert, poll, publish, transient, unrouted},
+		"outage":          {insert, publish, transient, unrouted},
+		"broker restart":  {transient},
+		"no queue":        {unrouted},
+	}
+	if len(Table) != len(want) {
+		t.Errorf("the table has %d rows, and this test %d", len(Table), len(want))
+	}
+	for _, kind := range Table {
+		for _, s := range steps {
+			if fits := slices.ContainsFunc(want[kind.Name], func(w step.Step) bool { return w.Name == s.Name }); kind.Fits(s) != fits {
+				t.Errorf("%s fits %s: want %v", kind.Name, s.Name, fits)
+			}
+		}
+	}
+}
+
+func TestMeet(t *testing.T) {
+	late := &Kind{Remark: "LATE", After: step.Fail}
+	words := map[string]string{"": "ok", "FAILS": "fails", "LATE": "late", Crash.Remark: "crash", NoConfirmation.Remark: "lost", Pause.Remark: "paused"}
+	for _, test := range []struct {
+		name  string
+		fault Fault
+		steps []step.Step
+		// want has a word for each step, and then what is true of the fault.
+		want string
+	}{
+		{"no fault", Fault{}, []step.Step{insert, ack}, "ok ok"},
+		{"another message", Fault{Kind: Crash, Message: 1, Step: "INSERT a"}, []step.Step{insert}, "ok"},
+		{"a repeated step", Fault{Kind: Crash, Step: "INSERT a (2)"}, []step.Step{insert, insert}, "ok crash injected"},
+		{"a pause", Fault{Kind: Pause, Step: "INSERT a"}, []step.Step{insert, update}, "paused ok"},
+		{"a retry", Fault{Kind: Failure, Step: "INSERT a"}, []step.Step{insert, insert, ack}, "fails ok ok injected sequel"},
+		{"an ignored error", Fault{Kind: Failure, Step: "INSERT a"}, []step.Step{insert, publish, ack}, "fails ok ok injected swallowed"},
+		{"an ignored answer", Fault{Kind: late, Step: "INSERT a"}, []step.Step{insert, ack}, "late ok injected swallowed"},
+		{"a loss is no error", Fault{Kind: NoConfirmation, Step: "publish u"}, []step.Step{unconfirmed, ack}, "lost ok injected"},
+		{"the error of a relay", Fault{Kind: Failure, Step: "publish t"}, []step.Step{poll, publish, ack}, "ok fails ok injected relay"},
+		{"an outage of one server", Fault{Kind: Outage, Step: "INSERT a"}, []step.Step{insert, publish, update}, "fails ok fails injected sequel down"},
+		{"the end of an outage", Fault{Kind: Outage, Step: "INSERT a"}, []step.Step{insert, update, insert, insert, insert}, "fails fails fails fails ok injected sequel"},
+		{"an outage without answers", Fault{Kind: Outage, Step: "publish t"}, []step.Step{publish, unconfirmed}, "fails lost injected sequel down"},
+	} {
+		f, w := &State{Fault: test.fault, Attempts: 3}, step.NewWork(0, false)
+		var got []string
+		for _, s := range test.steps {
+			got = append(got, words[f.Meet(w, s, time.Time{}).Remark])
+		}
+		for i, isTrue := range []bool{f.IsInjected(), f.HasSequel, f.IsDown(), f.IsSwallowed(), f.IsInRelay} {
+			if isTrue {
+				got = append(got, []string{"injected", "sequel", "down", "swallowed", "relay"}[i])
+			}
+		}
+		if got := strings.Join(got, " "); got != test.want {
+			t.Errorf("%s: got %q, want %q", test.name, got, test.want)
+		}
+	}
+}
+
+func TestOutageStaysInItsWork(t *testing.T) {
+	f, w, start := &State{Fault: Fault{Kind: Outage, Step: "INSERT a"}, Attempts: 9}, step.NewWork(0, false), time.Unix(100, 0)
+	for _, seconds := range []time.Duration{0, 1, 5, 7} {
+		f.Meet(w, insert, start.Add(seconds*time.Second))
+	}
+	if effect := f.Meet(step.NewWork(0, false), insert, start); effect.GivesError() || f.Backoff != 4*time.Second {
+		t.Errorf("a redelivery meets %+v, and the backoff is %v", effect, f.Backoff)
+	}
+}
+
+func TestMeetPoll(t *testing.T) {
+	f, w := &State{Fault: Fault{Kind: Failure, Step: poll.Name}}, step.NewWork(0, false)
+	if got := []step.Verdict{f.MeetPoll(w, "poll other").Before, f.MeetPoll(w, poll.Name).Before, f.MeetPoll(w, poll.Name).Before}; !slices.Equal(got, []step.Verdict{step.Pass, step.Fail, step.Pass}) {
+		t.Errorf("got %v", got)
+	}
+}
+
+func TestMeetReturn(t *testing.T) {
+	f, w := &State{Fault: Fault{Kind: Crash, Step: step.Acknowledgement}}, step.NewWork(0, false)
+	if !f.MeetReturn(w) || f.MeetReturn(w) {
+		t.Error("only the first return should crash")
+	}
+	f = &State{Fault: Fault{Kind: Failure, Step: insert.Name}}
+	if f.Meet(w, insert, time.Time{}); f.MeetReturn(w) || !f.IsSwallowed() {
+		t.Error("nil after an error should count as swallowed")
+	}
+}

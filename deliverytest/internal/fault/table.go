@@ -1,0 +1,77 @@
+// Package fault lists what can go wrong at a step, and follows the one fault of a run.
+package fault
+
+import "github.com/deliverylint/deliverylint/deliverytest/internal/step"
+
+// Table lists the faults that each step gets if they fit it, in the order of their trials.
+var Table = []*Kind{Crash, NoConfirmation, Failure, Outage, BrokerRestart, NoQueue}
+
+// The rows of [Table].
+var (
+	Crash = &Kind{
+		Name: "crash", When: "the process crashes before %[1]s", Remark: "the process CRASHES before this",
+		Fits: holdsWork, Before: step.Cut, Then: Kill,
+	}
+	NoConfirmation = &Kind{
+		Name: "no confirmation", When: "%[1]s does not reach %[2]s", Remark: "is LOST; the publisher has asked for no confirmation",
+		Fits: func(s step.Step) bool { return !hasAnswer(s) }, Before: step.Lose,
+	}
+	Failure = &Kind{
+		Name: "failure", When: "%[1]s fails once", Remark: "FAILS",
+		Fits: hasAnswer, Before: step.Fail,
+	}
+	Outage = &Kind{
+		Name: "outage", When: "%[2]s goes down at %[1]s", Remark: "FAILS",
+		Fits: func(s step.Step) bool { return holdsWork(s) && hasAnswer(s) }, Before: step.Fail, Then: KeepFailing,
+	}
+	BrokerRestart = &Kind{
+		Name: "broker restart", When: "%[2]s restarts just after %[1]s", Remark: "is confirmed, but LOST before the broker has stored it",
+		Fits: func(s step.Step) bool { return s.Risk == step.Transient }, Before: step.Lose,
+	}
+	NoQueue = &Kind{
+		Name: "no queue", When: "the consumer's queue is not bound yet at %[1]s", Remark: "NO QUEUE takes this",
+		Fits: func(s step.Step) bool { return s.IsUnrouted && hasAnswer(s) }, Before: step.Misroute,
+	}
+)
+
+// These only change the timing. The plays with two processes or two messages choose their steps.
+var (
+	Pause = &Kind{Remark: "PAUSED before this", Then: Yield}
+	Hold  = &Kind{Before: step.Hold} // the other process has its turn between a write and its commit
+	Delay = &Kind{Remark: "HANGS", Then: Hang}
+)
+
+// holdsWork is false for a poll, before which a relay has nothing in its hands.
+func holdsWork(s step.Step) bool { return s.Kind != step.Poll }
+
+// hasAnswer is false for a step that can only be lost.
+func hasAnswer(s step.Step) bool { return s.Risk != step.Unconfirmed }
+
+// A Kind is one thing that can go wrong.
+type Kind struct {
+	// Name is a part of the names of subtests and acceptances. Users store it, so it never changes.
+	Name string
+	// When is the format of a clause, given the name of the step and that of its server. Remark marks the step in the story.
+	When, Remark string
+	Fits         func(step.Step) bool
+	// Before is the verdict on the step, and After that on its answer.
+	Before, After step.Verdict
+	Then          Sequel
+}
+
+// A Sequel is what else happens at the step of a fault.
+type Sequel int
+
+const (
+	GoOn        Sequel = iota
+	KeepFailing        // so do the later steps of the same work on the same server
+	Kill               // the step hangs for a while, and then the process ends
+	Hang               // the step hangs until the next message has come
+	Yield              // another process has its turn first
+)
+
+// IsRace reports whether k interleaves two processes.
+func (k *Kind) IsRace() bool { return k == Pause || k == Hold }
+
+// GivesError reports whether the code under test gets an error that it could ignore.
+func (k *Kind) GivesError() bool { return k != nil && (k.Before == step.Fail || k.After == step.Fail) }

@@ -1,0 +1,170 @@
+package idle
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/result"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+)
+
+// A role says when a program makes a statement.
+type role int
+
+const (
+	unseen  role = iota
+	atStart      // it is no step
+	inWork       // it is a step
+	routine      // it is no step, and may be the poll of a relay
+)
+
+// A usage is what is known of the statements with one shape.
+type usage struct {
+	name string
+	role role
+	// count is the number of times that it was made, and last the latest. period is the longest interval.
+	count  int
+	last   time.Time
+	period time.Duration
+	// idle is its answer when there is nothing to do, and latest the last one. Both are nil before the first.
+	idle, latest *step.Answer
+	// hasCounted reports whether the number of its rows has changed. Otherwise their content tells whether there is work.
+	hasCounted bool
+	finding    finding
+	// isSlowPoll is set for a routine that a run must wait for, whatever its period.
+	isSlowPoll bool
+}
+
+// A finding is what the answers to a routine have shown.
+type finding int
+
+const (
+	constant finding = iota
+	changed          // a message has changed it, and the program has not come to rest since
+	relay            // it was as before by then, so the program has done the work that it found
+	gauge            // it has stayed changed, as a statistic does
+)
+
+func (u usage) isRelay() bool { return u.role == routine && u.finding == relay }
+
+// mayFindWork reports whether u is the poll of a relay, or may turn out to be.
+func (u usage) mayFindWork() bool { return u.isRelay() || u.role == routine && u.finding == changed }
+
+// showsWork reports whether a is another answer than the idle one.
+func (u usage) showsWork(a step.Answer) bool {
+	return u.idle != nil && (a.Rows > u.idle.Rows || !u.hasCounted && a.Digest != u.idle.Digest)
+}
+
+// atRest returns u after the program has come to rest.
+func (u usage) atRest() usage {
+	if u.finding == changed {
+		if u.finding = relay; u.showsWork(*u.latest) {
+			u.finding = gauge
+		}
+	}
+	return u
+}
+
+// readsOutbox reports whether u is a loop that may find work in an outbox after a fault, and does not just clean it up.
+func (u usage) readsOutbox() bool {
+	return u.role == routine && u.count > 1 && result.IsOutbox(u.name) && !strings.HasPrefix(u.name, "DELETE ")
+}
+
+// Habits holds what the undisturbed runs have learned about a program.
+type Habits struct {
+	shapes map[string]usage
+	// lag is how long it goes on working from memory after it seems to be done.
+	lag time.Duration
+	// AckDelay is the longest time from its last step to an acknowledgement, as with periodic commits.
+	AckDelay time.Duration
+}
+
+// Clone returns a copy of h.
+func (h *Habits) Clone() *Habits {
+	c := *h
+	c.shapes = maps.Clone(h.shapes)
+	return &c
+}
+
+// Lasting returns what another undisturbed run should start from.
+func (h *Habits) Lasting() *Habits {
+	c := &Habits{shapes: map[string]usage{}, lag: h.lag}
+	for shape, u := range h.shapes {
+		if u.role == routine {
+			u.last = time.Time{}
+			c.shapes[shape] = u
+		}
+	}
+	return c
+}
+
+func (h *Habits) has(is func(usage) bool) bool {
+	for _, u := range h.shapes {
+		if is(u) {
+			return true
+		}
+	}
+	return false
+}
+
+// IsRelay reports whether a relay has found work with the statement of the given shape.
+func (h *Habits) IsRelay(shape string) bool { return h.shapes[shape].isRelay() }
+
+// ReadsOutbox reports whether a loop reads an outbox, whatever it has found there.
+func (h *Habits) ReadsOutbox() bool { return h.has(usage.readsOutbox) }
+
+// MayRelay reports whether the program has a relay, perhaps one that has found nothing so far.
+func (h *Habits) MayRelay() bool { return h.has(usage.isRelay) || h.ReadsOutbox() }
+
+// HasPoll reports whether a run waits for any loop.
+func (h *Habits) HasPoll() bool { return len(h.polls()) > 0 }
+
+// IsPolled reports whether a relay finds its work in a table.
+func (h *Habits) IsPolled(table string) bool {
+	return h.has(func(u usage) bool { return u.isRelay() && strings.HasSuffix(u.name, " "+table) })
+}
+
+// polls returns the shapes that must come round before a program is at rest, in order.
+func (h *Habits) polls() (shapes []string) {
+	hasRelay := h.has(usage.isRelay)
+	for shape, u := range h.shapes {
+		switch {
+		case u.role != routine:
+		case u.mayFindWork():
+			shapes = append(shapes, shape)
+		case hasRelay: // the others check its health, or are parts of the same round
+		case u.isSlowPoll, u.readsOutbox(), u.count > 1 && u.period < 2*ShortPeriod: // it may find work after a fault
+			shapes = append(shapes, shape)
+		}
+	}
+	slices.Sort(shapes)
+	return shapes
+}
+
+// period returns that of the slowest poll.
+func (h *Habits) period() (longest time.Duration) {
+	for _, shape := range h.polls() {
+		longest = max(longest, h.shapes[shape].period)
+	}
+	return longest
+}
+
+// String says what a run waits for, if that takes long.
+func (h *Habits) String() string {
+	var waits []string
+	for _, shape := range h.polls() {
+		if u := h.shapes[shape]; u.period > 2*ShortPeriod {
+			waits = append(waits, fmt.Sprintf("the poll %s, which comes every %v", u.name, u.period.Round(time.Second)))
+		}
+	}
+	if h.AckDelay > 2*ShortPeriod {
+		waits = append(waits, fmt.Sprintf("an acknowledgement that takes up to %v", h.AckDelay.Round(time.Second)))
+	}
+	if h.lag > 0 {
+		waits = append(waits, fmt.Sprintf("work that goes on from memory for %v", h.lag.Round(100*time.Millisecond)))
+	}
+	return strings.Join(waits, ", and for ")
+}

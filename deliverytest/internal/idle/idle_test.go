@@ -1,0 +1,341 @@
+package idle
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/fault"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+)
+
+const (
+	poll, insert, mark = "SELECT jobs", "INSERT jobs", "UPDATE jobs"
+	timeout            = 20 * time.Second
+)
+
+// A process stands for the engine. It tells a tracker what a program does, on a clock of its own.
+type process struct {
+	*Tracker
+	*testing.T
+	now    time.Time
+	isInTx bool
+}
+
+func start(t *testing.T, h *Habits, mode Mode) *process {
+	w := &Watch{Habits: h, Fault: new(fault.State), Mode: mode, Timeout: timeout}
+	return &process{Tracker: w.NewTracker(), T: t, now: time.Unix(1000, 0)}
+}
+
+// learning returns a process that has started, and has made the given statements every second while it was idle.
+func learning(t *testing.T, routines ...string) *process {
+	p := start(t, new(Habits), Undisturbed)
+	p.watch.Learn(p.now, func() {})
+	p.does("SELECT version", 1)
+	p.Phase, p.watch.Learner.IsIdle = Resting, true
+	for range 2 {
+		for _, name := range routines {
+			p.does(name, 0)
+		}
+		p.sleeps(time.Second)
+	}
+	p.watch.Learner.IsIdle = false
+	return p
+}
+
+// relayHabits returns those of a program whose relay polls every second.
+func relayHabits(t *testing.T) *Habits {
+	p := learning(t, poll)
+	p.gets()
+	p.does(insert, 1)
+	p.does(poll, 1)
+	p.does(mark, 1)
+	p.does(poll, 0)
+	p.rests()
+	return p.watch.Clone()
+}
+
+func (p *process) sleeps(d time.Duration) { p.now = p.now.Add(d) }
+
+func (p *process) gets() {
+	p.Phase, p.Work = Working, step.NewWork(0, false)
+	p.Advances(p.now)
+}
+
+func (p *process) sends(name string) Request {
+	verb, _, _ := strings.Cut(name, " ")
+	kinds := map[string]step.Kind{"SELECT": step.Query, "INSERT": step.Write, "UPDATE": step.Write, "BEGIN": step.Begin, "COMMIT": step.Commit, "publish": step.Publish}
+	return p.Sends(step.Step{Kind: kinds[verb], Name: name, Text: name, Shape: name}, p.now)
+}
+
+// does makes a step that returns or changes the given number of rows.
+func (p *process) does(name string, rows int) Request {
+	p.isInTx = name == "BEGIN" || p.isInTx && name != "COMMIT"
+	q := p.sends(name)
+	p.Answered(q, step.Answer{Rows: rows, IsInTx: p.isInTx}, p.now)
+	return q
+}
+
+func (p *process) awaits(want string) {
+	p.Helper()
+	if got := p.AwaitedPoll(false, p.now); got != want {
+		p.Errorf("it waits for %q, want %q", got, want)
+	}
+}
+
+func (p *process) rests() {
+	p.Helper()
+	p.awaits("")
+	if p.sleeps(p.Quiet()); !p.Rests(p.Events, p.Quiet(), p.now) {
+		p.Error("it is not at rest")
+	}
+	p.Phase = Resting
+}
+
+// The next five tests follow the list in the package comment.
+
+func TestStepUnderWay(t *testing.T) {
+	p := start(t, new(Habits), Disturbed)
+	p.gets()
+	event, q := p.Events, p.sends(insert)
+	if p.Rests(event, 0, p.now) {
+		t.Error("it rests during a step")
+	}
+	if p.Answered(q, step.Answer{}, p.now); p.Rests(event, 0, p.now) {
+		t.Error("it rests, although it has acted since it was asked")
+	}
+	p.rests()
+}
+
+func TestOpenClaim(t *testing.T) {
+	p := start(t, relayHabits(t), Disturbed)
+	p.gets()
+	p.does("BEGIN", 0)
+	p.does(poll, 1)
+	p.awaits("end the transaction in which its relay has found work")
+	p.does("COMMIT", 0)
+	p.does(poll, 0)
+	p.rests()
+	if len(p.Work.Steps) != 1 || p.Work.Steps[0].Name != "poll SELECT jobs" {
+		t.Errorf("the steps are %+v", p.Work.Steps)
+	}
+}
+
+func TestPollAfterLastStep(t *testing.T) {
+	const repeat = "repeat its poll " + poll
+	p := start(t, relayHabits(t), Disturbed)
+	p.gets()
+	early := p.sends(poll)
+	p.does(insert, 1)
+	p.Answered(early, step.Answer{}, p.now)
+	p.awaits(repeat)
+	p.does(poll, 1)
+	p.awaits(repeat)
+	p.does(poll, 1) // it has found a row twice without a step, so it has no use for that
+	p.awaits("")
+
+	p = start(t, relayHabits(t), Undisturbed) // no result will show that the first poll has missed a row
+	p.gets()
+	p.does(poll, 0)
+	p.awaits(repeat)
+	p.does(poll, 0)
+	p.rests()
+}
+
+func TestNewStatementMayComeAgain(t *testing.T) {
+	p := learning(t)
+	p.watch.Learner.IsIdle = true
+	p.does(poll, 0)
+	p.gets()
+	p.awaits("repeat " + poll)
+	p.sleeps(2 * ShortPeriod)
+	p.rests()
+}
+
+func TestQuiet(t *testing.T) {
+	for _, test := range []struct {
+		name  string
+		watch Watch
+		lag   time.Duration
+		fault *fault.Kind
+		want  time.Duration
+	}{
+		{name: "as a rule"},
+		{name: "without a result", watch: Watch{Mode: Undisturbed}, want: Reaction},
+		{name: "before the fault", fault: fault.Crash, want: timeout / 4},
+		{name: "before the fault, with a stranded row", watch: Watch{IsStranded: true}, fault: fault.Crash, want: timeout},
+		{name: "with work from memory", lag: time.Second, want: 2*time.Second + Reaction},
+		{name: "after an early acknowledgement", watch: Watch{IsUnacknowledged: true}, want: timeout / 10},
+		{name: "after one, with the usual result", watch: Watch{IsUnacknowledged: true, Mode: Usual}, want: Reaction},
+	} {
+		w, now := &test.watch, time.Unix(1000, 0)
+		w.Habits, w.Fault, w.Timeout = &Habits{lag: test.lag}, &fault.State{Fault: fault.Fault{Kind: test.fault}}, timeout
+		p := w.NewTracker()
+		p.Work = step.NewWork(0, false)
+		if p.Acts(now); p.Rests(1, p.Quiet(), now.Add(test.want-1)) || !p.Rests(1, p.Quiet(), now.Add(test.want)) {
+			t.Errorf("%s: got %v, want %v", test.name, p.Quiet(), test.want)
+		}
+	}
+}
+
+func TestFollower(t *testing.T) {
+	p := start(t, relayHabits(t), Disturbed)
+	p.gets()
+	if p.AwaitedPoll(true, p.now) == "" || p.AwaitedPoll(true, p.now.Add(timeout)) != "" || p.AwaitedPoll(false, p.now.Add(timeout)) == "" {
+		t.Error("only a replica that has waited long for a lock is excused from its poll")
+	}
+}
+
+// Users store these names.
+func TestSteps(t *testing.T) {
+	p := start(t, relayHabits(t), Disturbed)
+	var got []string
+	do := func(names ...string) {
+		for _, name := range names {
+			if q := p.does(name, 0); q.IsStep {
+				got = append(got, q.Name)
+			}
+		}
+	}
+	do("SELECT version", insert)
+	p.Work = step.NewWork(0, false) // it takes over a message while it starts
+	do("SELECT version", "SELECT new", insert)
+	p.gets()
+	do("BEGIN", poll, "COMMIT", "BEGIN", "SELECT new", mark, "publish t", "COMMIT")
+	// A publish has no session, as the statements of this test have none.
+	if got, want := strings.Join(got, ", "), "INSERT jobs, SELECT new, UPDATE jobs, publish t, COMMIT after publish t"; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
+func TestRelayOrGauge(t *testing.T) {
+	const gauge = "SELECT statistics"
+	p := learning(t, poll, gauge)
+	p.gets()
+	p.does(poll, 1)
+	p.does(mark, 1)
+	for range 2 {
+		p.does(poll, 0)
+		p.does(gauge, 1)
+	}
+	p.rests()
+	if h := p.watch.Habits; !h.IsRelay(poll) || h.IsRelay(gauge) || !h.IsPolled("jobs") || h.IsPolled("statistics") || !h.MayRelay() || len(h.polls()) != 1 {
+		t.Errorf("got %+v", h)
+	}
+}
+
+func TestPollsWithoutWork(t *testing.T) {
+	for _, test := range []struct {
+		usage              usage
+		isAwaited, isRelay bool
+	}{
+		{usage{name: "SELECT a", count: 2, period: time.Second}, true, false},
+		{usage{name: "SELECT a", count: 2, period: time.Minute}, false, false},
+		{usage{name: "SELECT a", count: 1}, false, false},
+		{usage{name: "SELECT outbox", count: 2, period: time.Minute}, true, true},
+		{usage{name: "DELETE outbox", count: 2, period: time.Minute}, false, false},
+	} {
+		test.usage.role = routine
+		if h := (&Habits{shapes: map[string]usage{"": test.usage}}); h.HasPoll() != test.isAwaited || h.MayRelay() != test.isRelay {
+			t.Errorf("%+v: got %v and %v", test.usage, h.HasPoll(), h.MayRelay())
+		}
+	}
+}
+
+func TestLateWork(t *testing.T) {
+	for _, test := range []struct {
+		name string
+		// late is what it does ten seconds after its rest, and idle what it does while it is then watched.
+		late []string
+		idle string
+		want string
+	}{
+		{name: "a read", late: []string{"SELECT other"}},
+		{name: "a publish from memory", late: []string{"publish t"}, want: "work that goes on from memory for 10.3s"},
+		{name: "a write from memory", late: []string{mark}, want: "work that goes on from memory for 10.3s"},
+		{name: "a slow loop", late: []string{poll, mark}, idle: poll, want: "the poll SELECT jobs, which comes every 10s"},
+		{name: "a slow loop on an outbox", late: []string{"SELECT outbox"}, idle: "SELECT outbox", want: "the poll SELECT outbox, which comes every 10s"},
+	} {
+		p := learning(t)
+		p.gets()
+		p.does(insert, 1)
+		p.rests()
+		p.sleeps(10 * time.Second)
+		for _, name := range test.late {
+			p.does(name, 1)
+		}
+		got, l := "", p.watch.Learner
+		if l.Late != nil {
+			window, since := l.Window(p.now), p.now
+			if p.sleeps(10 * time.Second); test.idle != "" {
+				p.does(test.idle, 0)
+			}
+			got = l.Conclude(window, since).String()
+		}
+		if got != test.want {
+			t.Errorf("%s: got %q, want %q", test.name, got, test.want)
+		}
+	}
+}
+
+func TestSkippedLoop(t *testing.T) {
+	p := learning(t)
+	l := p.watch.Learner
+	l.IsIdle = true
+	p.does(poll, 0) // it is seen once, so that nothing says that it is a loop
+	l.IsIdle = false
+	p.sleeps(5 * time.Second)
+	p.gets()
+	p.rests()
+	if p.does(poll, 1); l.Late == nil || l.Window(p.now) != 0 {
+		t.Fatalf("the late work is %+v", l.Late)
+	}
+	if got, want := l.Conclude(0, p.now).String(), "the poll SELECT jobs, which comes every 5s"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestAdoptPolls(t *testing.T) {
+	p := start(t, new(Habits), Undisturbed)
+	p.watch.Learn(p.now, nil)
+	for i, want := range []bool{false, false, true} {
+		if p.does(poll, 0); p.watch.Learner.AdoptPolls() != want || p.watch.HasPoll() != want {
+			t.Errorf("after round %d, want %v", i+1, want)
+		}
+		p.sleeps(2 * Settling)
+	}
+}
+
+func TestHangTime(t *testing.T) {
+	p := learning(t)
+	p.gets()
+	p.Acknowledges(p.now.Add(4 * time.Second))
+	w := p.watch
+	for kind, want := range map[step.Kind]time.Duration{step.Ack: 0, step.Publish: 6 * time.Second, step.Write: 6*time.Second + Reaction} {
+		if got := w.HangTime(step.Step{Kind: kind}); got != want {
+			t.Errorf("kind %d: got %v, want %v", kind, got, want)
+		}
+	}
+	if w.Fault.Kind = fault.Delay; w.HangTime(step.Step{Kind: step.Publish}) != Reaction || w.String() != "an acknowledgement that takes up to 4s" {
+		t.Errorf("got %v for a delay, and %q", w.HangTime(step.Step{}), w)
+	}
+}
+
+func TestHurry(t *testing.T) {
+	p := start(t, new(Habits), Disturbed)
+	check := func(after time.Duration, expire, age bool) {
+		t.Helper()
+		p.sleeps(after)
+		if e, a := p.Hurry(p.now); e != expire || a != age {
+			t.Errorf("got %v and %v, want %v and %v", e, a, expire, age)
+		}
+	}
+	p.gets()
+	check(time.Minute, false, false) // before a fault, it gets no help
+	p.watch.Fault.Kind, p.watch.Fault.Phase = fault.Crash, fault.Active
+	check(0, true, false)
+	check(time.Second, false, false)
+	p.Work.Counts[insert] = 4
+	check(time.Second, true, true)
+	check(time.Minute, true, false)
+}

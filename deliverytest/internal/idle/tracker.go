@@ -1,0 +1,246 @@
+package idle
+
+import (
+	"time"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+)
+
+// A Phase is a part of the life of a process.
+type Phase int
+
+const (
+	Starting Phase = iota // its statements are no steps
+	Resting
+	Working
+	Ended
+)
+
+// A Tracker follows one process. It sorts the statements of a program into steps and polls.
+//
+// The handler and the relay of a program run at the same time, so a step must have a name that
+// does not depend on the other's progress. BEGIN is therefore no step, since nothing tells whose
+// it is, and COMMIT is named after the step before it.
+type Tracker struct {
+	Phase Phase
+	// Work is what it is doing, or has done last. It is nil before the first.
+	Work *step.Work
+	// IsStandby is set for the second process of a race between programs.
+	IsStandby bool
+	// Events counts all that it has done, and Last is the time of the latest.
+	Events int
+	Last   time.Time
+	// Settled is the value of Events when its messages were last found to be acknowledged.
+	Settled int
+
+	watch *Watch
+	// busy counts the steps that are under way.
+	busy         int
+	transactions map[step.Session]transaction
+	// rounds has an entry for the shape of each statement that it has made, and that is no step.
+	rounds map[string]round
+	// expired is the last time that its messages were taken from it.
+	expired time.Time
+}
+
+// A transaction is one that a program has open.
+type transaction struct {
+	// lastStep is the name of its latest step, if it has one.
+	lastStep string
+	// hasClaim reports whether a poll has found work in it.
+	hasClaim bool
+}
+
+// A round counts how often a statement has come since an event of its process, and how often it has found nothing.
+type round struct{ event, count, empty int }
+
+// NewTracker returns the tracker for a process that is starting.
+func (w *Watch) NewTracker() *Tracker {
+	return &Tracker{watch: w, transactions: map[step.Session]transaction{}, rounds: map[string]round{}}
+}
+
+// Acts records that the process has done something that may lead to more.
+func (t *Tracker) Acts(now time.Time) { t.Events, t.Last = t.Events+1, now }
+
+// Advances also records that the run has got further.
+func (t *Tracker) Advances(now time.Time) {
+	t.Acts(now)
+	t.watch.Progress = now
+}
+
+// Acknowledges is told of each acknowledgement on a broker.
+func (t *Tracker) Acknowledges(now time.Time) {
+	if w := t.watch; w.Learner != nil && t.Work != nil {
+		w.AckDelay = max(w.AckDelay, now.Sub(t.Last))
+	}
+}
+
+// A Request is a publish or a statement that waits for its answer.
+type Request struct {
+	step.Step
+	// IsStep reports whether it belongs to the work of a program, and IsRoutine whether the program makes it anyway.
+	IsStep, IsRoutine bool
+	event             int
+}
+
+// PollName returns the name of a routine as a step.
+func (q Request) PollName() string { return "poll " + q.Name }
+
+// Sends is told of each publish, and of each statement of a program.
+func (t *Tracker) Sends(s step.Step, now time.Time) Request {
+	q := Request{Step: s, event: t.Events}
+	q.IsBesideTx = false // that may be the transaction of a relay
+	if l := t.watch.Learner; l != nil && !s.IsControl() {
+		l.sees(t, s, now)
+	}
+	switch role, last := t.watch.shapes[s.Shape].role, t.transactions[s.Session].lastStep; {
+	case s.Kind == step.Publish:
+		q.IsStep = true
+	case s.IsControl():
+		q.Name, q.IsStep = s.Name+" after "+last, last != ""
+	case t.Work == nil, role == routine, role == atStart:
+		q.IsRoutine = role == routine
+	default: // after a restart, the message can come before Start has returned
+		q.IsStep = t.Phase != Starting || role == inWork
+	}
+	if q.IsStep {
+		t.busy++
+	} else if !s.IsControl() {
+		current := t.roundOf(s.Shape)
+		current.count++
+		t.rounds[s.Shape] = current
+	}
+	return q
+}
+
+func (t *Tracker) roundOf(shape string) round {
+	if r := t.rounds[shape]; r.event == t.Events {
+		return r
+	}
+	return round{event: t.Events}
+}
+
+// Answered is told the answer to any request. It reports whether that is a poll which has found work.
+func (t *Tracker) Answered(q Request, a step.Answer, now time.Time) (hasFoundWork bool) {
+	if l := t.watch.Learner; l != nil && q.IsStatement() && !q.IsControl() && !a.HasFailed {
+		l.seesAnswer(t, q.Step, a, now)
+	}
+	tx := t.transactions[q.Session]
+	switch u := t.watch.shapes[q.Shape]; {
+	case q.IsStep:
+		t.busy--
+		t.Acts(now)
+		tx.lastStep = q.Name
+	case a.HasFailed, !q.IsRoutine:
+	case q.event == t.Events && (a.Rows == 0 || u.isRelay() && !u.showsWork(a)):
+		current := t.roundOf(q.Shape)
+		current.empty++
+		t.rounds[q.Shape] = current
+	case u.mayFindWork() && u.showsWork(a) && t.Work != nil:
+		tx.hasClaim, hasFoundWork = true, true
+		if t.Work.Counts[q.PollName()] == 0 {
+			t.Work.Add(step.Step{Kind: step.Poll, Server: q.Server, Name: q.PollName(), Text: q.Text, Shape: q.Shape})
+		}
+	}
+	if t.transactions[q.Session] = tx; !a.IsInTx {
+		delete(t.transactions, q.Session)
+	}
+	return hasFoundWork
+}
+
+// IsBusy reports whether a step is under way.
+func (t *Tracker) IsBusy() bool { return t.busy > 0 }
+
+// HasClaim reports whether the relay is in a transaction in which it has found work.
+func (t *Tracker) HasClaim() bool {
+	for _, tx := range t.transactions {
+		if tx.hasClaim {
+			return true
+		}
+	}
+	return false
+}
+
+// AwaitedPoll returns what the loops of the process must do for it to be at rest, or "".
+// isBlocked reports whether it waits for a lock.
+func (t *Tracker) AwaitedPoll(isBlocked bool, now time.Time) string {
+	if t.HasClaim() {
+		return "end the transaction in which its relay has found work"
+	}
+	// A replica whose relay has a leader goes on asking for the lock, or waits for it.
+	w, isFollower := t.watch, isBlocked
+	for shape := range t.rounds {
+		isFollower = isFollower || t.IsStandby && t.roundOf(shape).count > 2
+	}
+	for _, shape := range w.polls() {
+		_, hasPolled := t.rounds[shape]
+		switch {
+		case t.isThrough(shape):
+		case isFollower && !hasPolled && now.Sub(t.Last) > w.Patience(): // only the leader makes this poll
+		default:
+			return "repeat its poll " + w.shapes[shape].name
+		}
+	}
+	for _, u := range w.shapes { // it is not yet known whether this is a poll
+		if w.Learner != nil && u.role == routine && u.count == 1 && now.Sub(u.last) < 2*ShortPeriod {
+			return "repeat " + u.name
+		}
+	}
+	return ""
+}
+
+// isThrough reports whether a poll has shown that there is nothing to do: since the last step, it
+// has found nothing, or has come again without having led to a step.
+//
+// A poll may have taken its time or its snapshot before that step, and so miss a row. The row then shows
+// in the result. But if no result is known, or a fault waits for the relay, the first poll does not count.
+func (t *Tracker) isThrough(shape string) bool {
+	r, spare := t.roundOf(shape), 0
+	if isAwaited := t.watch.Mode == Undisturbed || t.watch.Fault.Awaits(t.Work); isAwaited && !t.Work.HasPolled() {
+		spare = 1
+	}
+	return r.empty > spare || r.count > spare+1
+}
+
+// Quiet returns how long a program must have been silent to be at rest.
+func (t *Tracker) Quiet() time.Duration {
+	switch w := t.watch; {
+	case w.Fault.Awaits(t.Work): // a run that ends before its fault shows nothing
+		return w.Patience()
+	case w.IsUnacknowledged && w.Mode != Usual: // silence is the only sign that it is done
+		return w.Timeout/10 + 2*w.lag
+	case w.lag > 0: // it is known to work on from memory
+		return 2*w.lag + Reaction
+	case w.Mode == Undisturbed: // it may turn out to work on
+		return Reaction
+	case w.IsUnacknowledged: // the run goes on to wait for the usual result
+		return Reaction
+	}
+	return 0
+}
+
+// Rests reports whether the process has done nothing since the given event, and for the given time. It then records the rest.
+func (t *Tracker) Rests(event int, quiet time.Duration, now time.Time) bool {
+	if t.Events != event || t.IsBusy() || now.Sub(t.Last) < quiet {
+		return false
+	}
+	if l := t.watch.Learner; l != nil {
+		l.seesRest(t)
+	}
+	return true
+}
+
+// Hurry says how to cut short what a process may wait for after a fault, while it has not acknowledged a message:
+// by letting the broker's timeout expire, or by letting stored times age.
+func (t *Tracker) Hurry(now time.Time) (expire, age bool) {
+	const silence, repeats = time.Second, 4
+	w, f := t.watch, t.watch.Fault
+	if f.IsHit() && now.Sub(t.Last) > silence && now.Sub(t.expired) > silence {
+		expire, t.expired = true, now
+	}
+	// It may be trying again until the lease of an earlier delivery has ended.
+	if f.IsInjected() && w.aged != t.Work && t.Work.Counts.Max() >= f.Refusals.Max()+repeats && now.Sub(w.Progress) > 2*silence {
+		age, w.aged = true, t.Work
+	}
+	return expire, age
+}

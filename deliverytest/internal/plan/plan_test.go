@@ -1,0 +1,156 @@
+package plan
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+)
+
+// work returns one with the given steps, whose kinds follow from their names. A write outside BEGIN and COMMIT commits itself.
+func work(isRelay bool, names ...string) *step.Work {
+	w, isInTx := step.NewWork(0, isRelay), false
+	for _, name := range names {
+		s := step.Step{Kind: step.Query, Server: "the database", Name: name, Text: name, Shape: name}
+		switch verb, topic, _ := strings.Cut(name, " "); verb {
+		case "BEGIN":
+			s.Kind, isInTx = step.Begin, true
+		case "COMMIT":
+			s.Kind, isInTx = step.Commit, false
+		case "INSERT", "UPDATE":
+			s.Kind, s.CommitsItself = step.Write, !isInTx
+		case "poll":
+			s.Kind = step.Poll
+		case step.Acknowledgement:
+			s.Kind = step.Ack
+		case "publish":
+			s = step.Publishing(step.Message{Topic: topic}, map[string]step.Risk{"unconfirmed": step.Unconfirmed, "transient": step.Transient}[topic])
+			s.Server, w.Unrouted[topic] = "the broker", topic == "foreign"
+		}
+		w.Add(s)
+	}
+	return w
+}
+
+// function returns the reference of a function that makes the same steps for each of n messages.
+func function(n int, handler []string, relay ...string) *Reference {
+	ref := new(Reference)
+	for range n {
+		r := work(true, relay...).Routed(len(relay))
+		ref.Works = append(ref.Works, Work{Handler: work(false, handler...).Routed(len(handler)), Relay: r, FirstRound: r, Acks: []string{step.Acknowledgement}})
+	}
+	return ref
+}
+
+// program is like function. Each message comes as the given delivery, or as a request if that is nil.
+func program(n int, d *step.Delivery, names ...string) *Reference {
+	ref := &Reference{IsProgram: true}
+	for range n {
+		w := work(false, names...)
+		w.Delivery = d
+		ref.Divide(w, func(shape string) bool { return shape != "poll SELECT statistics" })
+	}
+	return ref
+}
+
+// Users store these names, in Accept and in -run. Together they have each check.
+func TestTrials(t *testing.T) {
+	const ack = step.Acknowledgement
+	fixedPort := program(1, nil, "UPDATE a", ack)
+	fixedPort.FixedPort = 8080
+	for _, test := range []struct {
+		name     string
+		question Question
+		ref      *Reference
+		// want lists the trials, each without "message " at its start.
+		want, note string
+	}{
+		{name: "a transaction", question: Messages, ref: function(1, []string{"BEGIN", "UPDATE a", "COMMIT"}), want: `
+			1/duplicate
+			1/duplicate race at COMMIT
+			1/crash at BEGIN; 1/failure at BEGIN; 1/outage at BEGIN
+			1/crash at UPDATE a; 1/failure at UPDATE a; 1/outage at UPDATE a
+			1/crash at COMMIT; 1/failure at COMMIT; 1/outage at COMMIT
+			1/crash at acknowledgement`},
+		{name: "two messages", question: Messages, ref: function(2, []string{"UPDATE a"}), want: `
+			1/duplicate; 1/late duplicate; 1/duplicate race within UPDATE a
+			2/duplicate; 2/duplicate race within UPDATE a
+			messages 1 and 2/race within UPDATE a; messages 2 and 1/race within UPDATE a
+			1/crash at UPDATE a; 1/failure at UPDATE a; 1/outage at UPDATE a; 1/crash at acknowledgement
+			2/crash at UPDATE a; 2/failure at UPDATE a; 2/outage at UPDATE a; 2/crash at acknowledgement`},
+		{name: "the risks of a publish", question: Requests, ref: function(1, []string{"publish unconfirmed", "publish transient", "publish foreign"}), want: `
+			request 1/crash at publish unconfirmed; request 1/no confirmation at publish unconfirmed
+			request 1/crash at publish transient; request 1/failure at publish transient
+			request 1/outage at publish transient; request 1/broker restart at publish transient
+			request 1/crash at publish foreign; request 1/failure at publish foreign
+			request 1/outage at publish foreign; request 1/no queue at publish foreign`},
+		{name: "a relay", question: Requests, ref: function(1, nil, "SELECT outbox", "publish unconfirmed"), want: `
+			request 1/crash at relay SELECT outbox; request 1/failure at relay SELECT outbox; request 1/outage at relay SELECT outbox
+			request 1/crash at relay publish unconfirmed; request 1/no confirmation at relay publish unconfirmed
+			request 1/two relays at relay publish unconfirmed`},
+		{name: "a loop", question: Late, ref: function(2, []string{"SELECT a", "SELECT a", "SELECT a", "SELECT a"}), want: `
+			1 after 2/late
+			messages 1 and 2/race at SELECT a (2); messages 1 and 2/race at SELECT a (4)
+			messages 2 and 1/race at SELECT a (2); messages 2 and 1/race at SELECT a (4)`},
+		{name: "orders", question: AnyOrder, ref: function(3, nil), want: `
+			messages 2 1/order; messages 1 3 2/order; messages 3 1 2/order; messages 2 3 1/order; messages 3 2 1/order`},
+		{name: "a program has each fault once, and one key stays in order", question: Messages, ref: program(2, &step.Delivery{Log: "t", Key: "k"}, "SELECT a", "UPDATE a", ack), want: `
+			1/duplicate; 1/late duplicate; 1/duplicate race at UPDATE a; 1/duplicate race within UPDATE a; 2/duplicate
+			1/crash at SELECT a; 1/failure at SELECT a; 1/outage at SELECT a; 1/crash at UPDATE a; 1/failure at UPDATE a
+			1/crash at acknowledgement; 1/overtaking at SELECT a`},
+		{name: "the relay of a program", question: Requests, ref: program(2, nil, ack, "poll SELECT statistics", "poll SELECT outbox", "publish t", "acknowledgement of t"), want: `
+			request 1/failure at poll SELECT outbox
+			request 1/crash at publish t; request 1/failure at publish t; request 1/outage at publish t
+			request 1/crash at acknowledgement of t; request 1/overtaking at publish t; request 1/two relays at publish t`},
+		{name: "an early acknowledgement", question: Messages, ref: program(1, &step.Delivery{}, ack, "UPDATE a"), want: `
+			1/crash at UPDATE a; 1/failure at UPDATE a; 1/outage at UPDATE a; 1/crash at acknowledgement; 1/duplicate`,
+			note: `the program acknowledges before its work, so that nothing shows when a replica is done. These races are left out: "duplicate race"`},
+		{name: "a fixed port", question: Messages, ref: fixedPort, want: `
+			1/duplicate; 1/crash at UPDATE a; 1/failure at UPDATE a; 1/outage at UPDATE a; 1/crash at acknowledgement`,
+			note: `the program has the fixed port 8080, so that one process runs at a time. These races are left out: "duplicate race"`},
+	} {
+		var got, want []string
+		trials, note := Trials(test.question, test.ref)
+		for _, trial := range trials {
+			if got = append(got, strings.TrimPrefix(trial.Name(), "message ")); strings.Contains(trial.When, "%!") {
+				t.Errorf("%s: %s has the clause %q", test.name, trial.Name(), trial.When)
+			}
+		}
+		for _, name := range strings.FieldsFunc(test.want, func(c rune) bool { return c == ';' || c == '\n' }) {
+			want = append(want, strings.TrimSpace(name))
+		}
+		if !slices.Equal(got, want) || note != test.note {
+			t.Errorf("%s: got the note %q, and\n%s\nwant\n%s", test.name, note, strings.Join(got, "\n"), strings.Join(want, "\n"))
+		}
+	}
+}
+
+func TestOutages(t *testing.T) {
+	outage := func(ref *Reference) *Trial {
+		trials, _ := Trials(Requests, ref)
+		return trials[slices.IndexFunc(trials, func(t *Trial) bool { return t.Check == "outage" })]
+	}
+	if got := outage(function(1, []string{"SELECT a"})); got.IsLong || got.Shorter.Label() != "failure at SELECT a" || got.When != "the database goes down at SELECT a" {
+		t.Errorf("for a function, got %+v", got)
+	}
+	if got := outage(program(1, nil, "SELECT a")); !got.IsLong || got.Shorter != nil {
+		t.Errorf("for a program, got %+v", got)
+	}
+}
+
+func TestDivide(t *testing.T) {
+	const ack = step.Acknowledgement
+	ref := program(1, nil, "INSERT outbox", ack, "poll SELECT outbox", "publish t", "UPDATE outbox", ack, "publish t", "UPDATE outbox", ack)
+	join := func(steps []step.Step) (names string) {
+		for _, s := range steps {
+			names += s.Name + ", "
+		}
+		return names
+	}
+	handlers, relays := ref.Steps()
+	got := join(handlers) + "then " + join(relays) + "with " + strings.Join(ref.Works[0].Acks, ", ")
+	if want := "INSERT outbox, then poll SELECT outbox, publish t, UPDATE outbox, publish t (2), with acknowledgement, acknowledgement (2)"; got != want || ref.AcksEarly {
+		t.Errorf("got %s, and AcksEarly %v; want %s", got, ref.AcksEarly, want)
+	}
+}

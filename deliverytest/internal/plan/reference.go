@@ -1,0 +1,109 @@
+// Package plan decides which runs a test makes, given what its undisturbed run has done.
+package plan
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+)
+
+// A Question is the name of the method that a test has called.
+type Question string
+
+const (
+	Messages Question = "Messages"
+	Requests Question = "Requests"
+	AnyOrder Question = "AnyOrder"
+	Late     Question = "Late"
+)
+
+// NameOf returns the name of the message with the given index.
+func (q Question) NameOf(message int) string {
+	if q == Requests {
+		return fmt.Sprintf("request %d", message+1)
+	}
+	return fmt.Sprintf("message %d", message+1)
+}
+
+// A Reference holds the steps of an undisturbed run.
+type Reference struct {
+	// Works has an element for each message.
+	Works []Work
+	// IsProgram is set if each run takes seconds, and the next message can come while a step hangs.
+	IsProgram bool
+	// AcksEarly reports whether a program has used the database for a message after its last acknowledgement.
+	AcksEarly bool
+	// FixedPort is the port that only one process can have at a time, or 0.
+	FixedPort int
+}
+
+// A Work is what a service has done for one message.
+type Work struct {
+	// These are the steps of the handler, of the relay, and of its first round.
+	Handler, Relay, FirstRound []step.Step
+	// Acks holds the names of the acknowledgements.
+	Acks []string
+	// Delivery is how the message has reached a program through a broker, or nil.
+	Delivery *step.Delivery
+}
+
+// Steps returns those of the handlers, and those of the relays.
+func (ref *Reference) Steps() (handlers, relays []step.Step) {
+	for _, w := range ref.Works {
+		handlers, relays = append(handlers, w.Handler...), append(relays, w.Relay...)
+	}
+	return handlers, relays
+}
+
+// Divide adds the work of a program for the next message. Its steps belong to the
+// relay from the first poll on whose shape isRelay holds, and to the handler before.
+func (ref *Reference) Divide(all *step.Work, isRelay func(shape string) bool) {
+	w, worksOn := Work{Delivery: all.Delivery}, false
+	for _, s := range all.Routed(len(all.Steps)) {
+		switch {
+		case s.Kind == step.Ack:
+			worksOn = false
+			if !s.IsRepeat || s.Name == step.Acknowledgement+" (2)" { // beyond that, a client may send several as one
+				w.Acks = append(w.Acks, s.Name)
+			}
+		case s.Kind == step.Poll && !isRelay(s.Shape):
+		case s.Kind == step.Poll, w.Relay != nil && (s.Kind == step.Publish || !s.IsRepeat): // how a relay batches its statements depends on when it polls
+			w.Relay = append(w.Relay, s)
+		case w.Relay == nil:
+			w.Handler, worksOn = append(w.Handler, s), worksOn || s.IsStatement()
+		}
+	}
+	w.FirstRound = w.Relay
+	ref.Works, ref.AcksEarly = append(ref.Works, w), ref.AcksEarly || worksOn || !slices.Contains(w.Acks, step.Acknowledgement)
+}
+
+// targets returns the steps that get a fault. Of those that a loop repeats, these are the first two and the last.
+func targets(steps []step.Step) (chosen []step.Step) {
+	total, seen := map[string]int{}, map[string]int{}
+	for _, s := range steps {
+		total[s.Text]++
+	}
+	for _, s := range steps {
+		if seen[s.Text]++; seen[s.Text] <= 2 || seen[s.Text] == total[s.Text] {
+			chosen = append(chosen, s)
+		}
+	}
+	return chosen
+}
+
+// fresh returns those steps for message i that are worth a run.
+// In a program, a step gets its faults only with the first message that has it.
+func (ref *Reference) fresh(i int, steps []step.Step) []step.Step {
+	return slices.DeleteFunc(slices.Clone(steps), func(s step.Step) bool {
+		return ref.IsProgram && slices.ContainsFunc(ref.Works[:i], func(earlier Work) bool {
+			return slices.ContainsFunc(slices.Concat(earlier.Handler, earlier.Relay), func(e step.Step) bool { return e.Name == s.Name })
+		})
+	})
+}
+
+// staysInOrder reports whether a broker gives two messages to one consumer, one after the other.
+func (ref *Reference) staysInOrder(i, j int) bool {
+	a, b := ref.Works[i].Delivery, ref.Works[j].Delivery
+	return a != nil && b != nil && a.Log != "" && a.Log == b.Log && a.Key != "" && a.Key == b.Key
+}

@@ -1,0 +1,284 @@
+package plan
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/fault"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+)
+
+// A Trial is the plan for one disturbed run.
+type Trial struct {
+	// Check is its kind, such as "crash", which users store. Subject names its messages, and When is a clause that describes it.
+	Check, Subject, When string
+	Play                 Play
+	Messages             []int
+	Fault                fault.Fault
+	// Swap, unless it is 0, is a message that may as well take effect before its predecessor.
+	Swap int
+	// Shorter, if set, is the failure at the step of this outage, which may show that both are the same.
+	Shorter *Trial
+	// IsLong is set if the run must wait out a backoff.
+	IsLong bool
+}
+
+// A Play is a way to deliver the Messages of a trial. Those before them come as usual.
+type Play int
+
+const (
+	Duplicate Play = iota // the first comes again after the second
+	Race                  // one process is paused with the first, and another gets the second
+	Redeliver             // the only one meets the fault, and comes until it is acknowledged
+	Request               // the only one meets the fault, and does not come again
+	Overtake              // the next one comes while the only one hangs
+	RelayRace             // two relays start on the rows of the only one
+	Order                 // they come in this order
+	ComeLate              // the first comes after all later ones up to the second
+)
+
+const relayCheck = "two relays"
+
+// Label names the check and its step.
+func (t *Trial) Label() string {
+	switch t.Fault.Kind {
+	case nil:
+		return t.Check
+	case fault.Hold:
+		return t.Check + " within " + t.Fault.Step
+	}
+	return t.Check + " at " + t.Fault.Step
+}
+
+// Name returns that of the subtest.
+func (t *Trial) Name() string { return t.Subject + "/" + t.Label() }
+
+// A planner lists the trials for one question.
+type planner struct {
+	*Reference
+	Question
+}
+
+// Trials returns the trials that can be played, and a note about the races that cannot.
+func Trials(q Question, ref *Reference) (trials []*Trial, note string) {
+	switch p := (planner{ref, q}); {
+	case q == Messages && ref.AcksEarly: // a crash shows the harm of that, and the others can only doubt
+		trials = slices.Concat(p.faults(), p.duplicates(), p.races(), p.relayRaces())
+	case q == Messages:
+		trials = slices.Concat(p.duplicates(), p.races(), p.faults(), p.relayRaces())
+	case q == Requests:
+		trials = slices.Concat(p.faults(), p.relayRaces())
+	case q == AnyOrder:
+		trials = slices.Concat(p.orders(), p.races())
+	default:
+		trials = slices.Concat(p.latecomers(), p.races())
+	}
+	var leftOut []string
+	trials = slices.DeleteFunc(trials, func(t *Trial) bool {
+		switch {
+		case !t.Fault.Kind.IsRace():
+			return false
+		case ref.FixedPort != 0:
+			note = fmt.Sprintf("the program has the fixed port %d, so that one process runs at a time", ref.FixedPort)
+		case ref.AcksEarly && t.Play != RelayRace:
+			note = "the program acknowledges before its work, so that nothing shows when a replica is done"
+		default:
+			return false
+		}
+		leftOut = append(leftOut, strconv.Quote(t.Check))
+		return true
+	})
+	if slices.Sort(leftOut); leftOut != nil {
+		note += ". These races are left out: " + strings.Join(slices.Compact(leftOut), ", ")
+	}
+	return trials, note
+}
+
+// paused returns a copy of t for each step of its first message at which a race can begin. Until its first
+// statement has run, a process might as well not have begun. A write outside a transaction is also
+// paused before its commit, since a condition such as WHERE NOT EXISTS does not see what is uncommitted.
+func paused(t Trial, steps []step.Step) (trials []*Trial) {
+	add := func(kind *fault.Kind, s step.Step) {
+		t := t
+		t.Fault = fault.Fault{Kind: kind, Message: t.Messages[0], Step: s.Name}
+		trials = append(trials, &t)
+	}
+	hasBegun := false
+	for _, s := range targets(steps) {
+		if hasBegun && s.Kind != step.Poll {
+			add(fault.Pause, s)
+		}
+		if s.CommitsItself {
+			add(fault.Hold, s)
+		}
+		hasBegun = hasBegun || s.Kind != step.Begin
+	}
+	return trials
+}
+
+func (p planner) duplicates() (trials []*Trial) {
+	last := len(p.Works) - 1
+	for i, w := range p.Works {
+		name := p.NameOf(i)
+		trials = append(trials, &Trial{Check: "duplicate", Subject: name, When: name + " comes twice", Play: Duplicate, Messages: []int{i, i}})
+		if i < last {
+			trials = append(trials, &Trial{Check: "late duplicate", Subject: name, When: name + " comes again after " + p.NameOf(last), Play: Duplicate, Messages: []int{i, last}})
+		}
+		if len(p.fresh(i, w.Handler)) > 0 {
+			race := Trial{Check: "duplicate race", Subject: name, When: "two replicas get " + name + " at once", Play: Race, Messages: []int{i, i}}
+			trials = append(trials, paused(race, w.Handler)...)
+		}
+	}
+	return trials
+}
+
+// RaceCheck is that of two different messages in two processes.
+const RaceCheck = "race"
+
+// races pairs each message with the next. They must end as if one had come after the other.
+func (p planner) races() (trials []*Trial) {
+	for j := 1; j < len(p.Works); j++ {
+		if p.Question == Messages && p.staysInOrder(j-1, j) {
+			continue
+		}
+		for _, pair := range [][]int{{j - 1, j}, {j, j - 1}} {
+			trials = append(trials, paused(Trial{
+				Check: RaceCheck, Subject: fmt.Sprintf("messages %d and %d", pair[0]+1, pair[1]+1),
+				When: fmt.Sprintf("two replicas get messages %d and %d at once", j, j+1), Play: Race, Messages: pair, Swap: j,
+			}, p.Works[pair[0]].Handler)...)
+		}
+	}
+	return trials
+}
+
+// faults gives each step the rows of the table that fit it.
+func (p planner) faults() (trials []*Trial) {
+	for i, w := range p.Works {
+		trials = slices.Concat(trials, p.faultsAt(i, w.Handler), p.faultsAt(i, w.Relay))
+		for _, name := range p.lostAcks(i) {
+			when := "the process crashes before its " + name
+			if name == step.Acknowledgement {
+				when = "the process crashes before it acknowledges " + p.NameOf(i)
+			}
+			trials = append(trials, p.faulty(i, fault.Crash, name, when))
+		}
+		trials = append(trials, p.overtakings(i)...)
+	}
+	return trials
+}
+
+// faultsAt returns the trials for the steps of the handler or the relay. In a program, they get one outage of each server.
+func (p planner) faultsAt(i int, steps []step.Step) (trials []*Trial) {
+	hasOutage := map[string]bool{}
+	for _, s := range p.fresh(i, targets(steps)) {
+		byKind := map[*fault.Kind]*Trial{}
+		for _, kind := range fault.Table {
+			t := p.faulty(i, kind, s.Name, fmt.Sprintf(kind.When, s.Name, s.Server))
+			switch {
+			case !kind.Fits(s), kind.Then == fault.KeepFailing && hasOutage[s.Server]:
+				continue
+			case kind.Then == fault.KeepFailing && p.IsProgram:
+				t.IsLong, hasOutage[s.Server] = true, true
+			case kind.Then == fault.KeepFailing:
+				t.Shorter = byKind[fault.Failure]
+			}
+			trials, byKind[kind] = append(trials, t), t
+		}
+	}
+	return trials
+}
+
+func (p planner) faulty(i int, kind *fault.Kind, at, when string) *Trial {
+	t := &Trial{Check: kind.Name, Subject: p.NameOf(i), When: when, Play: Redeliver, Messages: []int{i}, Fault: fault.Fault{Kind: kind, Message: i, Step: at}}
+	if p.Question == Requests {
+		t.Play = Request
+	}
+	return t
+}
+
+// lostAcks returns the acknowledgements for message i whose loss makes something come again, and is worth a run.
+func (p planner) lostAcks(i int) []string {
+	switch w := p.Works[i]; {
+	case p.IsProgram && i > 0 && len(p.fresh(i, w.Handler)) == 0:
+		return nil
+	case p.Question == Requests && w.Delivery == nil: // nobody makes the request again
+		return slices.DeleteFunc(slices.Clone(w.Acks), func(name string) bool { return name == step.Acknowledgement })
+	default:
+		return w.Acks
+	}
+}
+
+// overtakings lets the next message come while a program is at work on message i, so that it has two in its hands.
+func (p planner) overtakings(i int) (trials []*Trial) {
+	if !p.IsProgram || i+1 == len(p.Works) {
+		return nil
+	}
+	add := func(then string, kind *fault.Kind, s step.Step) {
+		trials = append(trials, &Trial{
+			Check: "overtaking", Subject: p.NameOf(i), When: fmt.Sprintf("%s comes during %s%s", p.NameOf(i+1), s.Name, then),
+			Play: Overtake, Messages: []int{i}, Swap: i + 1, Fault: fault.Fault{Kind: kind, Message: i, Step: s.Name, IsOvertaken: true},
+		})
+	}
+	w := p.Works[i]
+	// The acknowledgement of the later message may cover the earlier. An early one loses that in any crash.
+	if steps := p.fresh(i, w.Handler); len(steps) > 0 && w.Delivery != nil && p.Works[i+1].Delivery != nil && !p.AcksEarly {
+		add(", and the process then crashes", fault.Crash, steps[0])
+	}
+	// The mark of a relay may cover a row that it has not read.
+	relay := p.fresh(i, w.Relay)
+	if at := slices.IndexFunc(relay, step.Is(step.Publish)); at >= 0 {
+		add("", fault.Delay, relay[at])
+	}
+	return trials
+}
+
+// relayRaces lets the relays of two replicas make a round at once, when the first message that gives them work has come.
+func (p planner) relayRaces() []*Trial {
+	i := slices.IndexFunc(p.Works, func(w Work) bool { return len(w.FirstRound) > 0 })
+	if i < 0 {
+		return nil
+	}
+	race := Trial{Check: relayCheck, Subject: p.NameOf(i), When: "the relays of two replicas run at once", Play: RelayRace, Messages: []int{i}}
+	return paused(race, p.Works[i].FirstRound)
+}
+
+// orders permutes the first two messages, the first three and so on, since a final state would hide the earlier ones.
+func (p planner) orders() (trials []*Trial) {
+	orders := [][]int{{0}}
+	for newest := 1; newest < len(p.Works); newest++ {
+		var longer [][]int
+		for _, order := range orders {
+			for at := newest; at >= 0; at-- {
+				order := slices.Insert(slices.Clone(order), at, newest)
+				if longer = append(longer, order); at == newest { // the shorter order has its own trial
+					continue
+				}
+				var numbers []string
+				for _, i := range order {
+					numbers = append(numbers, fmt.Sprint(i+1))
+				}
+				trials = append(trials, &Trial{
+					Check: "order", Subject: "messages " + strings.Join(numbers, " "),
+					When: "the messages come in the order " + strings.Join(numbers, ", "), Play: Order, Messages: order,
+				})
+			}
+		}
+		orders = longer
+	}
+	return trials
+}
+
+// latecomers holds back each message until after each later one.
+func (p planner) latecomers() (trials []*Trial) {
+	for newest := range p.Works {
+		for late := range newest {
+			trials = append(trials, &Trial{
+				Check: "late", Subject: fmt.Sprintf("message %d after %d", late+1, newest+1),
+				When: fmt.Sprintf("%s comes after %s, and should change nothing", p.NameOf(late), p.NameOf(newest)), Play: ComeLate, Messages: []int{late, newest},
+			})
+		}
+	}
+	return trials
+}

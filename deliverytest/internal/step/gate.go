@@ -1,0 +1,62 @@
+package step
+
+// InjectedFailure is the text of the error that a failed step gets.
+const InjectedFailure = "deliverytest: injected failure"
+
+// A Verdict says what becomes of a step, or of its answer.
+type Verdict int
+
+const (
+	Pass     Verdict = iota
+	Fail             // the client gets an error
+	Cut              // its connection is closed
+	Hold             // a write runs, and commits only once its After has returned
+	Lose             // the broker does not keep a publish, but reports success if it is asked
+	Misroute         // no queue takes a publish
+)
+
+// A Gate decides about the steps of one process on one server. Its methods may block.
+type Gate interface {
+	// Before is called before s is sent. Unless the verdict is Cut or s is an Ack, the proxy must call after once.
+	Before(s Step) (v Verdict, after After)
+	// Note is told of anything else that happens to a message, such as "requeues it".
+	Note(text string)
+	// Refuse is told of a request that the proxy cannot serve.
+	Refuse(why string)
+}
+
+// An After is told the answer to a step before the client is. It returns Pass, Fail or Cut.
+// The last two replace the answer, and leave the effect of the step as it is.
+type After func(Answer) Verdict
+
+// Unchanged is the After that lets each answer pass.
+func Unchanged(Answer) Verdict { return Pass }
+
+// An Answer is what a server has made of a step.
+type Answer struct {
+	// Rows is the number of rows that a statement has returned or changed, and Digest a checksum of the former.
+	Rows   int
+	Digest uint32
+	// IsInTx reports whether its client has a transaction open afterwards, and HasFailed whether there was an error.
+	IsInTx, HasFailed bool
+	// Remark is a line for the story.
+	Remark string
+	// Outcome is that of a publish.
+	Outcome Outcome
+}
+
+// An Outcome is what has become of a publish.
+type Outcome int
+
+const (
+	Dropped Outcome = iota
+	Stored
+	Forwarded // it is left to the queue of another service
+)
+
+// Acknowledge reports whether a process may give up a message. text says how, such as "rejects it".
+// own names the topic if the message is known to come from the service itself.
+func Acknowledge(g Gate, text, own string) bool {
+	verdict, _ := g.Before(Step{Kind: Ack, Text: text, Message: Message{Topic: own}})
+	return verdict != Cut
+}

@@ -1,0 +1,93 @@
+package step
+
+import (
+	"context"
+	"net"
+	"sync"
+)
+
+// A Link listens on the loopback interface, and passes the connections of one process to a [Client].
+type Link struct {
+	Client Client
+
+	listener  net.Listener
+	cancel    context.CancelFunc
+	accepting chan struct{}
+	serving   sync.WaitGroup
+
+	mu    sync.Mutex
+	open  map[net.Conn]bool // nil after Cut
+	usage Usage
+}
+
+// A Usage counts the connections of a link: all that it has served, the most at once, and those that came after Cut.
+type Usage struct{ Total, Peak, Late int }
+
+// Listen starts a link to server.
+func Listen(server Server, gate Gate) (*Link, error) {
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		return nil, err
+	}
+	ctx, cancel := context.WithCancel(context.Background())
+	l := &Link{listener: listener, cancel: cancel, accepting: make(chan struct{}), open: map[net.Conn]bool{}}
+	l.Client = server.Connect(gate, listener.Addr().(*net.TCPAddr))
+	go func() {
+		defer close(l.accepting)
+		for conn, err := listener.Accept(); err == nil; conn, err = listener.Accept() {
+			l.serve(ctx, conn)
+		}
+	}()
+	return l, nil
+}
+
+func (l *Link) serve(ctx context.Context, conn net.Conn) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.open == nil {
+		l.usage.Late++
+		conn.Close()
+		return
+	}
+	l.open[conn] = true
+	l.usage.Total, l.usage.Peak = l.usage.Total+1, max(l.usage.Peak, len(l.open))
+	l.serving.Add(1)
+	go func() {
+		defer l.serving.Done()
+		l.Client.Serve(ctx, conn)
+		conn.Close()
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		delete(l.open, conn)
+	}()
+}
+
+// Addr returns the host and port of l.
+func (l *Link) Addr() string { return l.listener.Addr().String() }
+
+// Usage returns the counts so far.
+func (l *Link) Usage() Usage {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.usage
+}
+
+// Cut closes all connections, and turns new ones away. The port stays taken.
+func (l *Link) Cut() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for conn := range l.open {
+		conn.Close()
+	}
+	l.open = nil
+	l.cancel()
+}
+
+// Wait returns when the server has dealt with the connections that Cut has closed, and so has rolled back.
+func (l *Link) Wait() { l.serving.Wait() }
+
+// Close frees the port.
+func (l *Link) Close() {
+	l.listener.Close()
+	<-l.accepting
+}

@@ -1,0 +1,105 @@
+package step
+
+import (
+	"context"
+	"net"
+)
+
+// A Product is a kind of server, such as Kafka. A run opens it when a process first asks for its address.
+type Product struct {
+	Name string
+	Open func() (Server, error)
+}
+
+// A Server is empty at first, and nothing but its run uses it. It may also be a [Store], a [Parker] or a [Diagnoser].
+type Server interface {
+	// Connect returns the proxy for one process, whose clients dial addr.
+	Connect(gate Gate, addr *net.TCPAddr) Client
+	Close() error
+}
+
+// A Store is a server whose data is a part of the result.
+type Store interface {
+	Server
+	// Rows returns the rows of each table as JSON objects. It has an entry for an empty table too.
+	Rows() (map[string][]string, error)
+	// Freeze ends the use of a store that has been set up. Each run then starts from a Copy.
+	Freeze() error
+	Copy() (Store, error)
+	// Vary makes it generate other values than the other copies do.
+	Vary() error
+	// Age lets an hour pass, so that leases and backoffs end. It leaves the given times alone.
+	Age(fixed []string) error
+	// IsBypassed reports whether a client is connected, other than through a proxy.
+	IsBypassed() (bool, error)
+	// MaxConnections returns the number of connections that all copies may have together.
+	MaxConnections() (int, error)
+}
+
+// A Parker is a server that sets messages aside by itself.
+type Parker interface {
+	DeadLetters() (int, error)
+}
+
+// A Diagnoser is a server that may know why a client does not go on.
+type Diagnoser interface {
+	// WhyStuck returns a sentence without its period, or "".
+	WhyStuck() string
+}
+
+// A Client stands for all connections of one process. It may also be a [Consumer].
+type Client interface {
+	// Serve carries a connection until it is closed, and the server has dealt with its requests.
+	// ctx ends with the process.
+	Serve(ctx context.Context, conn net.Conn)
+}
+
+// A Consumer is the client of a broker.
+type Consumer interface {
+	// IsSubscribed reports whether the process has asked for any messages.
+	IsSubscribed() bool
+	// Unsettled names a message that the process has yet to acknowledge, as the end of
+	// "the program does not ...". It returns "" if there is none.
+	Unsettled() (string, error)
+	// Expire does at once what a timeout would do with the messages that the process holds.
+	Expire()
+	// Leave does at once what timeouts would do after the end of the process.
+	Leave()
+}
+
+// A Session is one connection to a database. It must be comparable.
+type Session interface {
+	// IsBlocked reports whether it waits for a lock.
+	IsBlocked() (bool, error)
+}
+
+// A Delivery is a message that the test sends.
+type Delivery struct {
+	// Log names the sequence that the message joins, if an acknowledgement also covers the earlier
+	// messages in it. Messages with the same Log and Key, unless that is empty, reach one consumer in order.
+	Log, Key string
+	// Try sends it, or says what the process must do first, as the end of "the program does not ...".
+	Try func() (missing string, err error)
+}
+
+// A Host is a process under test.
+type Host interface {
+	// Attach returns the proxy of the process for a product, and its address.
+	// If there is none, it ends the run and returns nil.
+	Attach(*Product) (Client, string)
+	// Send returns when d has been sent.
+	Send(d Delivery) error
+	// Refuse ends the run, since the test is at fault.
+	Refuse(why string)
+}
+
+// A Handle is embedded in a process. It gives the modules access to it, without an exported method.
+type Handle struct{ host Host }
+
+// NewHandle returns the handle for h.
+func NewHandle(h Host) Handle { return Handle{h} }
+
+func (h Handle) get() Host { return h.host }
+
+// HostOf returns the host of the [Handle] that process embeds.
+func HostOf(process interface{ get() Host }) Host { return process.get() }

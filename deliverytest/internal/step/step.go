@@ -1,0 +1,138 @@
+// Package step has the words that the servers and the engine share.
+//
+// A [Server] lasts for one run. Each process reaches it through a proxy of its
+// own, which describes each request as a [Step], and asks a [Gate] what becomes of it.
+package step
+
+import (
+	"fmt"
+	"slices"
+)
+
+// A Kind says what a step does.
+type Kind int
+
+const (
+	Call         Kind = iota // the test has wrapped it
+	Publish                  // it sends a message
+	Ack                      // it gives up a message for good, or answers a request
+	Housekeeping             // a driver sends it at moments that differ between runs, so it gets no fault
+
+	Query // it is a statement of none of the following kinds
+	Write
+	Begin
+	Commit
+	Rollback
+	Poll // a relay finds work with it, which only the engine can tell
+)
+
+// Acknowledgement names the step after which a message does not come again.
+const Acknowledgement = "acknowledgement"
+
+// A Step is a request that may meet a fault.
+type Step struct {
+	Kind Kind
+	// Name is short and has no values, and Text is what the story shows. The gate sets Server.
+	Server, Name, Text string
+
+	// Shape is the text of a statement without its values, and so is equal in each round of a poll.
+	Shape   string
+	Session Session
+	// CommitsItself reports whether it may write, and is in no transaction. IsBesideTx reports whether it is
+	// outside a transaction that its process has open, and IsSchemaWork whether it may be a part of a migration.
+	CommitsItself, IsBesideTx, IsSchemaWork bool
+
+	// Message is what a publish sends. An Ack has a Topic if its message is known to come from the service itself.
+	Message Message
+	Risk    Risk
+
+	// A [Work] sets these: for a later step with the same name, and for a publish that none of the service's queues takes.
+	IsRepeat, IsUnrouted bool
+}
+
+// IsStatement reports whether s goes to a database.
+func (s Step) IsStatement() bool { return s.Kind >= Query }
+
+// IsControl reports whether s begins or ends a transaction.
+func (s Step) IsControl() bool { return s.Kind == Begin || s.Kind == Commit || s.Kind == Rollback }
+
+// Is returns a function that reports whether a step is of the given kind.
+func Is(kind Kind) func(Step) bool { return func(s Step) bool { return s.Kind == kind } }
+
+// A Message is what a process publishes.
+type Message struct {
+	Topic, Key, ID string
+	Body           []byte
+	// IsDeduplicated reports whether the broker drops a later message with the same ID.
+	IsDeduplicated bool
+}
+
+// Publishing returns the step that sends m.
+func Publishing(m Message, risk Risk) Step {
+	return Step{Kind: Publish, Name: "publish " + m.Topic, Text: "publish " + m.Topic, Message: m, Risk: risk}
+}
+
+// A Risk is a way in which a broker can lose a message that the publisher believes to be safe.
+type Risk int
+
+const (
+	NoRisk      Risk = iota
+	Unconfirmed      // the publisher has asked for no answer
+	Transient        // the broker answers before it has stored the message for good
+)
+
+// A Work is one delivery of a message, or the rounds of the relay that follow one.
+// For a program it is all that follows from sending a message, in however many processes.
+type Work struct {
+	Message int
+	IsRelay bool
+	// Steps have names that are unique within the work.
+	Steps []Step
+	// Counts holds how often each plain name has occurred.
+	Counts Counts
+	// Delivery is set if the handler has passed the message to a broker.
+	Delivery *Delivery
+	// Unrouted holds the topics that none of the service's own queues has taken.
+	Unrouted map[string]bool
+}
+
+// NewWork returns a work without steps.
+func NewWork(message int, isRelay bool) *Work {
+	return &Work{Message: message, IsRelay: isRelay, Counts: Counts{}, Unrouted: map[string]bool{}}
+}
+
+// Add records s, and returns its unique name. A fault finds its step by that
+// name rather than by a position, which depends on more of what has run before.
+func (w *Work) Add(s Step) string {
+	if w.Counts[s.Name]++; w.Counts[s.Name] > 1 {
+		s.Name, s.IsRepeat = fmt.Sprintf("%s (%d)", s.Name, w.Counts[s.Name]), true
+	}
+	if w.IsRelay {
+		s.Name = "relay " + s.Name
+	}
+	w.Steps = append(w.Steps, s)
+	return s.Name
+}
+
+// HasPolled reports whether the steps of w now include those of a relay.
+func (w *Work) HasPolled() bool { return w.IsRelay || slices.ContainsFunc(w.Steps, Is(Poll)) }
+
+// Routed returns the first n steps, with what is now known of their routing.
+func (w *Work) Routed(n int) []Step {
+	steps := slices.Clone(w.Steps[:n])
+	for i, s := range steps {
+		steps[i].IsUnrouted = s.Kind == Publish && w.Unrouted[s.Message.Topic]
+	}
+	return steps
+}
+
+// Counts holds a number for each name of a step.
+type Counts map[string]int
+
+// Max returns the largest count, or 0.
+func (c Counts) Max() (n int) {
+	for _, count := range c {
+		n = max(n, count)
+	}
+	return n
+}

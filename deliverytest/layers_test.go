@@ -1,0 +1,83 @@
+package deliverytest_test
+
+import (
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"io/fs"
+	"path"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+)
+
+// mayImport lists the internal packages that each folder may import. A folder without an entry is a server.
+var mayImport = map[string][]string{
+	"internal/command":       {},
+	"internal/result":        {},
+	"internal/step":          {},
+	"internal/step/steptest": {"step"},
+	"internal/fault":         {"step"},
+	"internal/plan":          {"step", "fault"},
+	"internal/idle":          {"step", "fault", "result"},
+	"internal/judge":         {"step", "fault", "result", "plan"},
+	"internal/engine":        {"step", "fault", "result", "plan", "idle", "judge", "command"},
+	".":                      {"step", "result", "plan", "judge", "engine", "postgres"},
+}
+
+var (
+	pure = []string{"internal/fault", "internal/plan", "internal/idle", "internal/judge"}
+	// pureImports are the standard packages that a pure one may use, and clock what it may not use of time.
+	pureImports = strings.Fields("cmp errors fmt maps regexp slices strconv strings time unicode")
+	clock       = strings.Fields("Now Since Until Sleep After AfterFunc Tick NewTicker NewTimer")
+)
+
+func TestLayers(t *testing.T) {
+	files := token.NewFileSet()
+	err := filepath.WalkDir(".", func(name string, _ fs.DirEntry, err error) error {
+		if err != nil || !strings.HasSuffix(name, ".go") || strings.HasSuffix(name, "_test.go") {
+			return err
+		}
+		file, err := parser.ParseFile(files, name, nil, 0)
+		if err != nil {
+			return err
+		}
+		dir := path.Dir(filepath.ToSlash(name))
+		ast.Inspect(file, func(n ast.Node) bool {
+			if !isAllowed(dir, n) {
+				t.Errorf("%s: %s may not use this; see docs/contributing/architecture.md", files.Position(n.Pos()), dir)
+			}
+			return true
+		})
+		return nil
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func isAllowed(dir string, n ast.Node) bool {
+	isPure := slices.Contains(pure, dir)
+	switch n := n.(type) {
+	case *ast.GoStmt, *ast.ChanType:
+		return !isPure
+	case *ast.SelectorExpr:
+		x, _ := n.X.(*ast.Ident)
+		return !isPure || x == nil || x.Name != "time" || !slices.Contains(clock, n.Sel.Name)
+	case *ast.ImportSpec:
+		imported, _ := strconv.Unquote(n.Path.Value)
+		_, internal, isInternal := strings.Cut(imported, "/deliverytest/internal/")
+		switch allowed, isListed := mayImport[dir]; {
+		case isInternal && isListed:
+			return slices.Contains(allowed, internal)
+		case isInternal:
+			return internal == "step" || internal == "result"
+		case imported == "testing":
+			return dir == "."
+		}
+		return !isPure || slices.Contains(pureImports, imported)
+	}
+	return true
+}
