@@ -178,7 +178,7 @@ func (r *run) age() error {
 			r.story.Event(judge.Nobody, "an hour passes in the database, so that leases and backoffs end", "")
 		}
 	})
-	return r.eachStore(func(s step.Store) error { return s.Age(r.masks.GivenTimes()) })
+	return r.eachStore(func(s step.Store) error { return s.Age(time.Hour, r.masks.GivenTimes()) })
 }
 
 // effects holds the part of a result that is in no store.

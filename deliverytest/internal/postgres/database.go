@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/lib/pq"
 
@@ -118,9 +119,13 @@ func (d *database) Vary() error {
 	return err
 }
 
-// Age moves the times of the last day and of the future back by an hour, unless their JSON is among fixed.
+// Age moves the times of the last day and of the future back, unless they are among fixed.
 // No trigger runs, and a column is left alone if a constraint forbids the change.
-func (d *database) Age(fixed []string) error {
+func (d *database) Age(by time.Duration, fixed []time.Time) error {
+	var texts []string
+	for _, t := range fixed {
+		texts = append(texts, t.UTC().Format(time.RFC3339Nano))
+	}
 	_, err := d.db.Exec(`SET lock_timeout = '30s'; DO ` + pq.QuoteLiteral(`
 		DECLARE col record;
 		BEGIN
@@ -128,9 +133,9 @@ func (d *database) Age(fixed []string) error {
 				WHERE attrelid IN (`+userTables+`) AND atttypid IN ('timestamp'::regtype, 'timestamptz'::regtype) AND attgenerated = ''
 			LOOP BEGIN
 				EXECUTE format('ALTER TABLE %s DISABLE TRIGGER USER', col.tab);
-				EXECUTE format('UPDATE %s SET %2$I = %2$I - interval ''1 hour''
-					WHERE %2$I > now() - interval ''1 day'' AND to_jsonb(%2$I) #>> ''{}'' <> ALL (string_to_array($1, '',''))', col.tab, col.attname)
-					USING `+pq.QuoteLiteral(strings.Join(fixed, ","))+`;
+				EXECUTE format('UPDATE %s SET %2$I = %2$I - $2
+					WHERE %2$I > now() - interval ''1 day'' AND %2$I <> ALL ($1)', col.tab, col.attname)
+					USING `+pq.QuoteLiteral("{"+strings.Join(texts, ",")+"}")+`::timestamptz[], make_interval(secs => `+fmt.Sprint(int(by.Seconds()))+`);
 				EXECUTE format('ALTER TABLE %s ENABLE TRIGGER USER', col.tab);
 			EXCEPTION WHEN integrity_constraint_violation OR object_in_use OR deadlock_detected THEN NULL;
 			END; END LOOP;

@@ -53,6 +53,16 @@ func NewProduct() *Product {
 	return p
 }
 
+// Password returns that of the server which the tests use, or "".
+func Password() string {
+	s, err := parse(os.Getenv(Variable))
+	if err != nil {
+		return ""
+	}
+	password, _ := s.url.User.Password()
+	return password
+}
+
 // Close waits until the databases that were closed are gone.
 func (p *Product) Close() error {
 	if s := p.opened.Load(); s != nil {

@@ -172,12 +172,12 @@ func withoutSerials(cells, other map[cell]bool) map[cell]cell {
 }
 
 // GivenTimes returns the recent times that come from the seed or a message.
-func (m *Masks) GivenTimes() (times []string) {
+func (m *Masks) GivenTimes() (times []time.Time) {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
 	for t := range m.given {
-		if t.isRecent() {
-			times = append(times, string(t))
+		if at, err := time.Parse(time.RFC3339, string(t)); err == nil && t.isRecent() {
+			times = append(times, at)
 		}
 	}
 	return times

@@ -3,6 +3,7 @@ package step
 import (
 	"context"
 	"net"
+	"time"
 )
 
 // A Product is a kind of server, such as Kafka. A run opens it when a process first asks for its address.
@@ -28,8 +29,8 @@ type Store interface {
 	Copy() (Store, error)
 	// Vary makes it generate other values than the other copies do.
 	Vary() error
-	// Age lets an hour pass, so that leases and backoffs end. It leaves the given times alone.
-	Age(fixed []string) error
+	// Age moves its recent and future times back, so that leases and backoffs end. It leaves the fixed ones alone.
+	Age(by time.Duration, fixed []time.Time) error
 	// IsBypassed reports whether a client is connected, other than through a proxy.
 	IsBypassed() (bool, error)
 	// MaxConnections returns the number of connections that all copies may have together.
@@ -67,6 +68,12 @@ type Consumer interface {
 	Leave()
 }
 
+// A Subscriber is a consumer that can name what a test leaves out.
+type Subscriber interface {
+	// Unfed returns, in order, the topics or queues that the process reads, and in which no message has come.
+	Unfed() []string
+}
+
 // A Session is one connection to a database. It must be comparable.
 type Session interface {
 	// IsBlocked reports whether it waits for a lock.
@@ -75,6 +82,8 @@ type Session interface {
 
 // A Delivery is a message that the test sends.
 type Delivery struct {
+	// Topic says where it is sent, in the form in which a publish would.
+	Topic string
 	// Log names the sequence that the message joins, if an acknowledgement also covers the earlier
 	// messages in it. Messages with the same Log and Key, unless that is empty, reach one consumer in order.
 	Log, Key string

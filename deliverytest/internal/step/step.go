@@ -63,6 +63,8 @@ func Is(kind Kind) func(Step) bool { return func(s Step) bool { return s.Kind ==
 type Message struct {
 	Topic, Key, ID string
 	Body           []byte
+	// Headers holds the other headers and properties that a consumer can read.
+	Headers map[string]string
 	// IsDeduplicated reports whether the broker drops a later message with the same ID.
 	IsDeduplicated bool
 }
