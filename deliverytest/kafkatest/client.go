@@ -38,6 +38,14 @@ func (c *client) IsSubscribed() bool {
 	return len(c.fetched) > 0
 }
 
+var _ step.Subscriber = (*client)(nil)
+
+func (c *client) Unfed() []string {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(c.fetched)), func(topic string) bool { return c.ends[topic] > 0 || step.IsForFailures(topic) })
+}
+
 // send produces m if the process reads its topic. A consumer without a group may otherwise start after it.
 func (c *client) send(m Message) (missing string, err error) {
 	if m.Topic == "" {

@@ -12,7 +12,7 @@
 // Each run has an empty broker of its own, which is kfake, in the process of the test.
 // Each topic has one partition, and each group starts at its first message.
 //
-// In results, a message has its topic, key and body, and an ID if a header is named like id, message-id or event_id.
+// In results, a message has its topic, key, headers and body, and an ID if a header is named like id, message-id or event_id.
 // TLS, SASL, transactions and the consumer protocol of KIP-848 are not supported.
 package kafkatest
 
@@ -55,6 +55,6 @@ func Sender(p *deliverytest.Process) deliverytest.Handler[Message] {
 	host := step.HostOf(p)
 	c, _ := host.Attach(product)
 	return func(ctx context.Context, m Message) error {
-		return host.Send(step.Delivery{Log: m.Topic, Key: m.Key, Try: func() (string, error) { return c.(*client).send(m) }})
+		return host.Send(step.Delivery{Topic: m.Topic, Log: m.Topic, Key: m.Key, Try: func() (string, error) { return c.(*client).send(m) }})
 	}
 }

@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"net"
-	"regexp"
-	"slices"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -62,11 +60,6 @@ func (c *client) produce(x *exchange, request *kmsg.ProduceRequest) ([]byte, err
 	return answer, err
 }
 
-// idHeader matches the usual names of a header with the ID of a message. Kafka has no field for that, and
-// comparing all headers would fail each service that sends a trace. An ID under another name is not compared,
-// so a relay that gives its copy a new one passes.
-var idHeader = regexp.MustCompile(`(?i)^(?:x-)?(?:(?:message|event|outbox|ce)[-_.]?)?id$`)
-
 func (c *client) decode(request *kmsg.ProduceRequest) (publishes []*publish, err error) {
 	for _, t := range request.Topics {
 		c.mu.Lock()
@@ -79,10 +72,11 @@ func (c *client) decode(request *kmsg.ProduceRequest) (publishes []*publish, err
 				return nil, fmt.Errorf("%s: %w", topic, batch.Err)
 			}
 			for _, record := range batch.Records {
-				m := step.Message{Topic: topic, Key: string(record.Key), Body: record.Value}
-				if i := slices.IndexFunc(record.Headers, func(h kgo.RecordHeader) bool { return idHeader.MatchString(h.Key) }); i >= 0 {
-					m.ID = string(record.Headers[i].Value)
+				var headers []step.Header
+				for _, h := range record.Headers {
+					headers = append(headers, step.Header{Name: h.Key, Value: string(h.Value)})
 				}
+				m := step.Message{Topic: topic, Key: string(record.Key), Body: record.Value}.WithHeaders(headers)
 				publishes = append(publishes, &publish{Message: m})
 			}
 		}

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	natsd "github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go"
@@ -43,12 +42,10 @@ type subscription struct {
 	id   string
 }
 
-func isInbox(subject string) bool { return strings.HasPrefix(subject, nats.InboxPrefix) }
-
 func (c *client) IsSubscribed() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	isOwn := func(subject string) bool { return !isInbox(subject) }
+	isOwn := func(filter string) bool { return !isForAnswers(filter) }
 	return len(c.consumers()) > 0 || slices.ContainsFunc(slices.Collect(maps.Values(c.subscriptions)), isOwn)
 }
 
@@ -75,9 +72,19 @@ type reader struct {
 	stored []string
 }
 
+// filters returns the subjects that r asks for.
+func (r reader) filters() []string {
+	switch {
+	case r.Config.FilterSubject != "":
+		return []string{r.Config.FilterSubject}
+	case len(r.Config.FilterSubjects) > 0:
+		return r.Config.FilterSubjects
+	}
+	return r.stored
+}
+
 func (r reader) takes(subject string) bool {
-	filters := slices.DeleteFunc(append([]string{r.Config.FilterSubject}, r.Config.FilterSubjects...), func(f string) bool { return f == "" })
-	return matches(subject, r.stored...) && (len(filters) == 0 || matches(subject, filters...))
+	return matches(subject, r.stored...) && matches(subject, r.filters()...)
 }
 
 func (c *client) readers() (readers []reader, err error) {

@@ -12,7 +12,8 @@
 // Each run has an empty server of its own, in the process of the test. It accepts any
 // credentials. If another service owns a stream, create that in Start, with a client of [URL].
 //
-// In results, a message has its subject as the topic, its body, and the header Nats-Msg-Id as its ID.
+// In results, a message has its subject as the topic, its headers and its body.
+// Its ID is the header Nats-Msg-Id, or else one that is named like id, message-id or event_id.
 // TLS is not supported.
 package natstest
 
@@ -45,6 +46,6 @@ func Sender(p *deliverytest.Process) deliverytest.Handler[Message] {
 	host := step.HostOf(p)
 	c, _ := host.Attach(product)
 	return func(ctx context.Context, m Message) error {
-		return host.Send(step.Delivery{Try: func() (string, error) { return c.(*client).send(m) }})
+		return host.Send(step.Delivery{Topic: m.Subject, Try: func() (string, error) { return c.(*client).send(m) }})
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net"
 	"regexp"
 	"slices"
@@ -76,6 +77,22 @@ func readOperation(from *bufio.Reader) (o operation, err error) {
 	return o, err
 }
 
+// message returns that of a publish, and whether its ID is one by which a stream drops copies.
+func (o operation) message() (m step.Message, hasID bool) {
+	var header nats.Header
+	if len(o.header) > 0 {
+		header, _ = nats.DecodeHeadersMsg(o.header) // no consumer can read one that is damaged
+	}
+	var others []step.Header
+	for _, name := range slices.Sorted(maps.Keys(header)) {
+		if name != jetstream.MsgIDHeader && !strings.HasPrefix(name, "Nats-Expected-") { // those are for the stream
+			others = append(others, step.Header{Name: name, Value: strings.Join(header[name], ", ")})
+		}
+	}
+	m = step.Message{Topic: o.args[0], ID: header.Get(jetstream.MsgIDHeader), Body: o.body}
+	return m.WithHeaders(others), m.ID != ""
+}
+
 func (c *client) Serve(_ context.Context, conn net.Conn) {
 	upstream, err := c.natsd.InProcessConn()
 	if err != nil {
@@ -128,12 +145,15 @@ var replicas = regexp.MustCompile(`("num_replicas": ?)[2-9]`)
 func (x *connection) carryRequests() {
 	for from := bufio.NewReader(x.conn); ; {
 		o, err := readOperation(from)
+		if o.verb == "PUB" && len(o.args) > 1 {
+			x.noteInbox(o.args[1])
+		}
 		switch {
 		case err != nil:
 			return
 		case o.verb == "SUB" && len(o.args) > 1, o.verb == "UNSUB" && len(o.args) == 1:
 			err = x.subscribe(o)
-		case o.verb != "PUB", isInbox(o.args[0]):
+		case o.verb != "PUB", x.isInbox(o.args[0]):
 			err = x.forward(o)
 		case strings.HasPrefix(o.args[0], ackPrefix):
 			err = x.acknowledge(o)
@@ -212,10 +232,11 @@ func (x *connection) publish(o operation) error {
 	if err != nil {
 		return err
 	}
-	m, reply := step.Message{Topic: o.args[0], Body: o.body}, strings.Join(o.args[1:], "")
-	if header, err := nats.DecodeHeadersMsg(o.header); len(o.header) > 0 && err == nil {
-		m.ID = header.Get(jetstream.MsgIDHeader)
-	}
+	m, hasID := o.message()
+	reply := strings.Join(o.args[1:], "")
+	x.mu.Lock()
+	x.published[m.Topic] = true
+	x.mu.Unlock()
 	i := slices.IndexFunc(streams, func(s natsd.StreamDetail) bool { return matches(m.Topic, s.Config.Subjects...) })
 	risk := step.NoRisk
 	switch {
@@ -227,7 +248,7 @@ func (x *connection) publish(o operation) error {
 	case streams[i].Config.Storage == natsd.MemoryStorage:
 		risk = step.Transient
 	}
-	m.IsDeduplicated = i >= 0 && m.ID != ""
+	m.IsDeduplicated = i >= 0 && hasID
 	verdict, after := x.gate.Before(step.Publishing(m, risk))
 	switch {
 	case verdict == step.Pass && reply == "":
@@ -292,7 +313,7 @@ func (x *connection) noteMessage(o operation) step.Verdict {
 		x.mu.Lock()
 		x.held[reply] = true
 		x.mu.Unlock()
-	case !isInbox(subject):
+	case !x.isInbox(subject):
 		x.gate.Note("is delivered a message to " + subject)
 		x.mu.Lock()
 		x.undelivered = max(0, x.undelivered-1)
@@ -300,6 +321,7 @@ func (x *connection) noteMessage(o operation) step.Verdict {
 	default: // it may describe a consumer
 		var info natsd.ConsumerInfo
 		if json.Unmarshal(o.body, &info) == nil && info.Stream != "" && info.Config != nil && info.Config.DeliverSubject != "" {
+			x.noteInbox(info.Config.DeliverSubject)
 			x.mu.Lock()
 			x.pushes[consumer{info.Stream, info.Name}] = info.Config.DeliverSubject
 			x.mu.Unlock()

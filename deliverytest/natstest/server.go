@@ -29,10 +29,12 @@ type server struct {
 	mu sync.Mutex
 	// fed holds the subjects that the test has sent to, with the sequence number of the last message in a stream.
 	fed map[string]uint64
+	// published holds the subjects that processes have sent to, and inboxes the stems of those for answers.
+	published, inboxes map[string]bool
 }
 
 func open() (_ step.Server, err error) {
-	s := &server{fed: map[string]uint64{}}
+	s := &server{fed: map[string]uint64{}, published: map[string]bool{}, inboxes: map[string]bool{}}
 	if s.dir, err = os.MkdirTemp("", "deliverytest-nats-"); err != nil {
 		return nil, err
 	}
@@ -96,14 +98,4 @@ func (s *server) describe(c consumer) (*natsd.ConsumerInfo, error) {
 	var response natsd.JSApiConsumerInfoResponse
 	err = json.Unmarshal(answer.Data, &response)
 	return response.ConsumerInfo, err
-}
-
-// matches reports whether one of the filters selects a subject.
-func matches(subject string, filters ...string) bool {
-	for _, filter := range filters {
-		if natsd.SubjectMatchesFilter(subject, filter) {
-			return true
-		}
-	}
-	return false
 }

@@ -223,6 +223,9 @@ func (x *connection) translate(f frame) (answer *frame, note string) {
 	case basicDeliver:
 		name, tag, isAgain, exchange := d.shortString(), d.number(8), d.octet(), x.shown(d.shortString())
 		x.expect(-1)
+		if q := x.queues[ch.consumers[name].queue]; q != nil {
+			q.hasDelivered = true
+		}
 		if c := ch.consumers[name]; c.acks {
 			ch.unacked[tag] = c.queue
 			x.unacked++

@@ -233,6 +233,8 @@ const (
 	hasReplyTo
 	hasExpiration
 	hasMessageID
+	hasTimestamp
+	hasType
 )
 
 // A header is the frame that follows a publish or a delivery.
@@ -244,6 +246,8 @@ type header struct {
 	flags                 uint64
 	isPersistent          bool
 	expiration, messageID string
+
+	contentType, correlationID, replyTo, messageType string
 }
 
 func decodeHeader(payload []byte) (header, error) {
@@ -256,7 +260,7 @@ func decodeHeader(payload []byte) (header, error) {
 		}
 		return d.shortString()
 	}
-	text(hasContentType)
+	h.contentType = text(hasContentType)
 	text(hasEncoding)
 	if h.before = payload[:len(payload)-len(d.rest)]; h.flags&hasHeaders != 0 {
 		h.headers = d.table()
@@ -266,9 +270,12 @@ func decodeHeader(payload []byte) (header, error) {
 	if h.flags&hasPriority != 0 {
 		d.octet()
 	}
-	text(hasCorrelationID)
-	text(hasReplyTo)
+	h.correlationID, h.replyTo = text(hasCorrelationID), text(hasReplyTo)
 	h.expiration, h.messageID = text(hasExpiration), text(hasMessageID)
+	if h.flags&hasTimestamp != 0 {
+		d.bytes(8)
+	}
+	h.messageType = text(hasType)
 	return h, d.err
 }
 

@@ -55,11 +55,15 @@ func (x *connection) publish(r request) error {
 	case !h.isPersistent, p.exchange == "" && q != nil && !q.isDurable:
 		risk = step.Transient
 	}
+	if q := x.queues[h.replyTo]; q != nil {
+		q.isForReplies = true
+	}
 	x.hasExpiring = x.hasExpiring || h.expiration != ""
 	x.mu.Unlock()
 
 	var after step.After
-	p.verdict, after = x.gate.Before(step.Publishing(step.Message{Topic: topicOf(p.exchange, p.key), ID: h.messageID, Body: body}, risk))
+	m := step.Message{Topic: topicOf(p.exchange, p.key), ID: h.messageID, Body: body}.WithHeaders(h.readable())
+	p.verdict, after = x.gate.Before(step.Publishing(m, risk))
 	p.finish = sync.OnceValue(func() step.Verdict {
 		x.mu.Lock()
 		outcome := p.outcome()

@@ -16,9 +16,10 @@ import (
 
 // A queue is what the service has said about one.
 type queue struct {
-	isDurable, isConsumed bool
-	// exchanges holds those to which it is bound.
-	exchanges []string
+	isDurable, isConsumed, hasDelivered bool
+	// isNameless reports whether the broker was to name it, isPrivate whether it is that or exclusive,
+	// and isForReplies whether a message has named it as reply-to.
+	isNameless, isPrivate, isForReplies bool
 	// deadLetters is where it sends what is rejected or has expired, or nil. ttl is 0 if messages do not expire.
 	deadLetters *route
 	ttl         time.Duration
@@ -75,7 +76,7 @@ func (s *server) isForRetries(q *queue) bool {
 		return false
 	}
 	for name, target := range s.queues {
-		if target.isConsumed && (slices.Contains(target.exchanges, q.deadLetters.exchange) || *q.deadLetters == route{"", name}) {
+		if target.isConsumed && (s.isBound(name, q.deadLetters.exchange) || *q.deadLetters == route{"", name}) {
 			return true
 		}
 	}
@@ -146,6 +147,26 @@ func (c *client) IsSubscribed() bool {
 	return len(c.consumed) > 0
 }
 
+var _ step.Subscriber = (*client)(nil)
+
+// Unfed gives a queue without a name by its bindings.
+func (c *client) Unfed() (names []string) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for name := range c.consumed {
+		switch q, topics := c.queues[name], c.topicsOf(name); {
+		case q.hasDelivered, step.IsForFailures(name), c.getsDeadLetters(name):
+		case q.isForReplies, q.isPrivate && topics == nil:
+		case q.isNameless:
+			names = append(names, topics...)
+		default:
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
 // send publishes m if the process consumes, and a queue takes it.
 func (c *client) send(m Message) (missing string, err error) {
 	if !c.IsSubscribed() {
@@ -155,11 +176,14 @@ func (c *client) send(m Message) (missing string, err error) {
 	if err != nil {
 		return "", err
 	}
-	message := amqp.Publishing{DeliveryMode: amqp.Persistent, MessageId: m.ID, Headers: amqp.Table{}, Body: []byte(m.Body)}
+	message := amqp.Publishing{
+		DeliveryMode: amqp.Persistent, MessageId: m.ID, Headers: amqp.Table{}, Body: []byte(m.Body),
+		Type: m.Type, CorrelationId: m.CorrelationID, ReplyTo: m.ReplyTo, ContentType: m.ContentType,
+	}
 	for name, value := range m.Headers {
 		message.Headers[name] = value
 	}
-	if json.Valid(message.Body) {
+	if m.ContentType == "" && json.Valid(message.Body) {
 		message.ContentType = "application/json"
 	}
 	expect := func(n int) {

@@ -19,7 +19,9 @@
 //
 // If another service owns an exchange or a queue, declare that in Start, with a client of [URL].
 //
-// In results, a message has its body, its message-id, and the topic EXCHANGE:KEY, or KEY if it goes to the default exchange.
+// In results, a message has the topic EXCHANGE:KEY, or KEY if it goes to the default exchange, its body, and its headers
+// with the properties type, correlation-id, reply-to and content-type. Its ID is its message-id,
+// or else a header that is named like id, message-id or event_id.
 // TLS, transactions, stream queues, basic.get and direct reply-to are not supported.
 package rabbitmqtest
 
@@ -40,16 +42,22 @@ func URL(p *deliverytest.Process) string {
 }
 
 // A Message is one that the test sends. Body may hold any bytes.
-// It is persistent, and has the content type application/json if Body is valid JSON.
+// It is persistent.
 // To send it straight to a queue, leave out Exchange, and give the name of the queue as Key.
 type Message struct {
 	Exchange string `json:",omitempty"`
 	// Key is the routing key.
 	Key string
 	// ID is the property message-id.
-	ID      string            `json:",omitempty"`
-	Headers map[string]string `json:",omitempty"`
-	Body    string
+	ID string `json:",omitempty"`
+	// Type, CorrelationID and ReplyTo are the properties with these names.
+	Type          string `json:",omitempty"`
+	CorrelationID string `json:",omitempty"`
+	ReplyTo       string `json:",omitempty"`
+	// ContentType is application/json by default, if Body is valid JSON.
+	ContentType string            `json:",omitempty"`
+	Headers     map[string]string `json:",omitempty"`
+	Body        string
 }
 
 // Sender returns the handler for a program that consumes from RabbitMQ. Call it in Start.
@@ -58,6 +66,6 @@ func Sender(p *deliverytest.Process) deliverytest.Handler[Message] {
 	host := step.HostOf(p)
 	c, _ := host.Attach(product)
 	return func(ctx context.Context, m Message) error {
-		return host.Send(step.Delivery{Try: func() (string, error) { return c.(*client).send(m) }})
+		return host.Send(step.Delivery{Topic: topicOf(m.Exchange, m.Key), Try: func() (string, error) { return c.(*client).send(m) }})
 	}
 }

@@ -76,13 +76,16 @@ func (x *connection) rename(r request, f frame) []frame {
 	case exchangeDelete:
 		return one(start().shortString(x.exchangeFor(r, r.shortString())).raw(r.rest))
 	case exchangeBind, exchangeUnbind:
-		return one(start().shortString(x.exchangeFor(r, r.shortString())).shortString(x.exchangeFor(r, r.shortString())).raw(r.rest))
+		payload, target, source, key := start(), r.shortString(), r.shortString(), r.shortString()
+		x.setBinding(binding{route{source, key}, target, true}, r.method == exchangeBind)
+		return one(payload.shortString(x.exchangeFor(r, target)).shortString(x.exchangeFor(r, source)).shortString(key).raw(r.rest))
 	case queueDeclare:
 		return x.declareQueue(r)
 	case queueBind, queueUnbind:
-		payload, name, exchange := start(), x.queueName(r), r.shortString()
-		x.editQueue(name, func(q *queue) { q.exchanges = append(q.exchanges, exchange) })
-		return one(payload.shortString(x.queueFor(r, name)).shortString(x.exchangeFor(r, exchange)).raw(r.rest))
+		payload, name, exchange, key := start(), x.queueName(r), r.shortString(), r.shortString()
+		x.editQueue(name, func(*queue) {})
+		x.setBinding(binding{route{exchange, key}, name, false}, r.method == queueBind)
+		return one(payload.shortString(x.queueFor(r, name)).shortString(x.exchangeFor(r, exchange)).shortString(key).raw(r.rest))
 	case queuePurge, queueDelete:
 		return one(start().shortString(x.queueFor(r, x.queueName(r))).raw(r.rest))
 	case basicConsume:
@@ -159,7 +162,13 @@ func (x *connection) thenBind(r request, bits byte, declaration, binding fields)
 
 func (x *connection) declareExchange(r request) []frame {
 	const autoDelete = 4
-	reserved, name, kind, bits := r.bytes(2), x.exchangeFor(r, r.shortString()), r.shortString(), r.octet()
+	reserved, given, kind, bits := r.bytes(2), r.shortString(), r.shortString(), r.octet()
+	name := x.exchangeFor(r, given)
+	if bits&passive == 0 {
+		x.mu.Lock()
+		x.kinds[given] = kind
+		x.mu.Unlock()
+	}
 	return x.thenBind(r, bits,
 		call(exchangeDeclare).raw(reserved).shortString(name).shortString(kind).octet(bits|autoDelete).table(x.fence(r, r.table(), alternateExchange)),
 		call(exchangeBind).short(0).shortString(x.prefix+anchor).shortString(name).shortString(""))
@@ -167,7 +176,8 @@ func (x *connection) declareExchange(r request) []frame {
 
 func (x *connection) declareQueue(r request) []frame {
 	const exclusive, autoDelete = 4, 8
-	reserved, name, bits, args := r.bytes(2), cmp.Or(r.shortString(), "generated-"+randomName()), r.octet(), r.table()
+	reserved, given, bits, args := r.bytes(2), r.shortString(), r.octet(), r.table()
+	name := cmp.Or(given, "generated-"+randomName())
 	if string(args.get("x-queue-type")) == "stream" {
 		r.err = errors.New("stream queues are not supported")
 	}
@@ -175,7 +185,7 @@ func (x *connection) declareQueue(r request) []frame {
 		if x.channel(r.channel).lastQueue = name; bits&passive != 0 {
 			return
 		}
-		q.isDurable = bits&durable != 0
+		q.isDurable, q.isNameless, q.isPrivate = bits&durable != 0, given == "", given == "" || bits&exclusive != 0
 		ttl := args.get("x-message-ttl")
 		q.ttl = time.Duration((&decoder{rest: ttl}).number(len(ttl))) * time.Millisecond
 		if exchange := args.get(deadLetterExchange); exchange != nil {

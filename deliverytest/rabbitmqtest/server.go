@@ -65,6 +65,7 @@ type server struct {
 	mu sync.Mutex
 	// queues holds those of the service, by the names that it knows.
 	queues map[string]*queue
+	topology
 	ledger
 }
 
@@ -80,6 +81,7 @@ func open() (step.Server, error) {
 		return nil, errors.New(variable + " must have the form amqp://USER:PASSWORD@HOST:PORT/VHOST, without TLS")
 	}
 	s := &server{uri: uri, prefix: "deliverytest_" + randomName() + ".", renewed: make(chan struct{}), copies: map[string]bool{}, queues: map[string]*queue{}}
+	s.topology = topology{map[string]string{}, map[binding]bool{}}
 	if s.conn, err = amqp.Dial(address); err != nil {
 		return nil, fmt.Errorf("cannot connect to RabbitMQ at %s: %w", s.address(), err)
 	}

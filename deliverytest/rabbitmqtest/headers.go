@@ -1,0 +1,66 @@
+package rabbitmqtest
+
+import (
+	"fmt"
+	"math"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+)
+
+// This file says what the headers of a message mean.
+
+// fromBroker matches the headers that RabbitMQ adds. A service that passes a message on may copy them.
+var fromBroker = regexp.MustCompile(`^x-(?:death|(?:first|last)-death-\w+|(?:delivery|acquired)-count)$`)
+
+// readable returns the properties and headers that a publisher has given to a consumer.
+func (h header) readable() []step.Header {
+	all := slices.DeleteFunc([]step.Header{
+		{Name: "content-type", Value: h.contentType}, {Name: "correlation-id", Value: h.correlationID},
+		{Name: "reply-to", Value: h.replyTo}, {Name: "type", Value: h.messageType},
+	}, func(p step.Header) bool { return p.Value == "" })
+	for _, e := range h.headers.sorted() {
+		if !fromBroker.MatchString(e.name) {
+			all = append(all, step.Header{Name: e.name, Value: e.text()})
+		}
+	}
+	return all
+}
+
+// sorted returns t in an order that does not depend on that of a client's map.
+func (t table) sorted() table {
+	return slices.SortedStableFunc(slices.Values(t), func(a, b entry) int { return strings.Compare(a.name, b.name) })
+}
+
+func (e entry) number() uint64 { return (&decoder{rest: e.value}).number(len(e.value)) }
+
+// text returns the value of e.
+func (e entry) text() string {
+	switch n := e.number(); e.kind {
+	case 't':
+		return fmt.Sprint(n != 0)
+	case 'b', 's', 'I', 'l':
+		unused := 64 - 8*len(e.value)
+		return fmt.Sprint(int64(n<<unused) >> unused)
+	case 'B', 'u', 'i':
+		return fmt.Sprint(n)
+	case 'f':
+		return fmt.Sprint(math.Float32frombits(uint32(n)))
+	case 'd':
+		return fmt.Sprint(math.Float64frombits(n))
+	case 'D':
+		return fmt.Sprintf("%de-%d", int32(n), n>>32)
+	case 'T':
+		return time.Unix(int64(n), 0).UTC().Format(time.RFC3339)
+	case tableKind, arrayKind:
+		var parts []string
+		for _, inner := range e.nested.sorted() {
+			parts = append(parts, strings.TrimPrefix(inner.name+"="+inner.text(), "="))
+		}
+		return "[" + strings.Join(parts, ", ") + "]"
+	}
+	return string(e.value)
+}
