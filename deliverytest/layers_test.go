@@ -15,7 +15,8 @@ import (
 
 // mayImport lists the internal packages that each folder may import. A folder without an entry is a server.
 var mayImport = map[string][]string{
-	"internal/command":       {},
+	"internal/scratch":       {},
+	"internal/command":       {"scratch"},
 	"internal/result":        {},
 	"internal/step":          {},
 	"internal/step/steptest": {"step"},
@@ -73,7 +74,7 @@ func isAllowed(dir string, n ast.Node) bool {
 		case isInternal && isListed:
 			return slices.Contains(allowed, internal)
 		case isInternal:
-			return internal == "step" || internal == "result"
+			return internal == "step" || internal == "result" || internal == "scratch"
 		case imported == "testing":
 			return dir == "."
 		}
