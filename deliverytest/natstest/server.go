@@ -13,6 +13,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/deliverylint/deliverylint/deliverytest/internal/scratch"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
 )
 
@@ -22,7 +23,7 @@ const patience = time.Minute
 // A server is that of one run. It has no port.
 type server struct {
 	natsd *natsd.Server
-	dir   string
+	dir   *scratch.Dir
 	admin *nats.Conn
 	js    jetstream.JetStream
 
@@ -35,7 +36,7 @@ type server struct {
 
 func open() (_ step.Server, err error) {
 	s := &server{fed: map[string]uint64{}, published: map[string]bool{}, inboxes: map[string]bool{}}
-	if s.dir, err = os.MkdirTemp("", "deliverytest-nats-"); err != nil {
+	if s.dir, err = scratch.New(os.TempDir(), "nats"); err != nil {
 		return nil, err
 	}
 	defer func() {
@@ -46,7 +47,7 @@ func open() (_ step.Server, err error) {
 	const anySize = 1 << 50 // a stream may reserve more than this machine has
 	s.natsd, err = natsd.NewServer(&natsd.Options{
 		DontListen: true, NoSigs: true, NoLog: true, PingInterval: time.Hour, // a step that is held also holds the client's answers
-		JetStream: true, StoreDir: s.dir, JetStreamMaxMemory: anySize, JetStreamMaxStore: anySize,
+		JetStream: true, StoreDir: s.dir.Path, JetStreamMaxMemory: anySize, JetStreamMaxStore: anySize,
 	})
 	if err != nil {
 		return nil, err
@@ -73,7 +74,7 @@ func (s *server) Close() error {
 		s.natsd.Shutdown()
 		s.natsd.WaitForShutdown()
 	}
-	return os.RemoveAll(s.dir)
+	return s.dir.Remove()
 }
 
 // streams returns the state of all streams. It lists no consumers, since the server does that with a data race.

@@ -9,6 +9,8 @@ import (
 	"runtime"
 	"strings"
 	"sync"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/scratch"
 )
 
 // A Binary is a program that can be started.
@@ -21,7 +23,7 @@ type Binary struct {
 // A Builder builds each main package once. Its zero value is ready for use.
 type Builder struct {
 	mu    sync.Mutex
-	dir   string
+	dir   *scratch.Dir
 	built map[string]Binary
 }
 
@@ -32,17 +34,19 @@ func (b *Builder) Build(path string) (Binary, error) {
 	if binary, ok := b.built[path]; ok {
 		return binary, nil
 	}
+	touchModules(path)
+	os.Stat(asInput(path))
 	info, err := os.Stat(path)
 	if err != nil || !info.IsDir() {
 		return Binary{Path: path}, err
 	}
-	if b.dir == "" {
-		if b.dir, err = os.MkdirTemp("", "deliverytest-program-"); err != nil {
+	if b.dir == nil {
+		if b.dir, err = scratch.New(os.TempDir(), "program"); err != nil {
 			return Binary{}, err
 		}
 		b.built = map[string]Binary{}
 	}
-	described, err := goCommand(path, "list", "-f", "{{.Name}} {{with .Module}}{{.Dir}}{{end}}", ".")
+	described, err := goCommand(path, nil, "list", "-f", "{{.Name}} {{with .Module}}{{.Dir}}{{end}}", ".")
 	if err != nil {
 		return Binary{}, err
 	}
@@ -50,34 +54,23 @@ func (b *Builder) Build(path string) (Binary, error) {
 	if name != "main" {
 		return Binary{}, fmt.Errorf("%s holds the package %s, and not a main package", path, name)
 	}
-	binary := Binary{filepath.Join(b.dir, fmt.Sprintf("%d-%s", len(b.built), filepath.Base(path))), root}
+	binary := Binary{filepath.Join(b.dir.Path, fmt.Sprintf("%d-%s", len(b.built), filepath.Base(path))), root}
 	if runtime.GOOS == "windows" {
 		binary.Path += ".exe"
 	}
-	if _, err := goCommand(path, "build", "-buildvcs=false", "-o", binary.Path, "."); err != nil {
+	work := []string{"GOTMPDIR=" + b.dir.Path} // a build that is killed leaves its files there
+	if _, err := goCommand(path, work, "build", "-buildvcs=false", "-o", binary.Path, "."); err != nil {
 		return Binary{}, err
 	}
 	b.built[path] = binary
 	return binary, touchSources(path)
 }
 
-// touchSources looks at each source of a program. The cache of go test knows only the files that a test
-// has imported or looked at, and would otherwise repeat a pass after the program has changed.
-func touchSources(dir string) error {
-	const format = `{{if and .Module (or .Module.Main .Module.Replace)}}{{println .Module.GoMod}}{{println .Dir}}
-		{{- range .GoFiles}}{{$.Dir}}/{{println .}}{{end}}{{range .CgoFiles}}{{$.Dir}}/{{println .}}{{end}}
-		{{- range .EmbedFiles}}{{$.Dir}}/{{println .}}{{end}}{{end}}`
-	list, err := goCommand(dir, "list", "-deps", "-f", format, ".")
-	for _, name := range strings.Split(list, "\n") {
-		os.Stat(name)
-	}
-	return err
-}
-
-func goCommand(dir string, args ...string) (string, error) {
+func goCommand(dir string, env []string, args ...string) (string, error) {
 	var stderr strings.Builder
 	cmd := exec.Command("go", args...)
 	cmd.Dir, cmd.Stderr = dir, &stderr
+	cmd.Env = append(cmd.Environ(), env...)
 	out, err := cmd.Output()
 	if err != nil {
 		return "", fmt.Errorf("go %s in %s: %w\n%s", args[0], dir, err, strings.TrimSpace(stderr.String()))
@@ -85,9 +78,12 @@ func goCommand(dir string, args ...string) (string, error) {
 	return strings.TrimSpace(string(out)), nil
 }
 
-// Close removes what b has built.
+// Close removes what b has built, and what killed tests have left.
 func (b *Builder) Close() error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return os.RemoveAll(b.dir)
+	if scratch.Sweep(os.TempDir()); b.dir == nil {
+		return nil
+	}
+	return b.dir.Remove()
 }

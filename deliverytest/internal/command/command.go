@@ -15,6 +15,7 @@ type Command struct {
 
 // Start starts cmd. It passes each line of the output to print, and then the result to exited.
 func Start(cmd *exec.Cmd, print func(line string), exited func(*os.ProcessState)) (*Command, error) {
+	touchModules(cmd.Dir)
 	from, to, err := os.Pipe()
 	if err != nil {
 		return nil, err
