@@ -4,9 +4,7 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
-	"strings"
 	"sync"
-	"time"
 
 	"github.com/lib/pq"
 
@@ -18,6 +16,12 @@ type database struct {
 	server *server
 	name   string
 	db     *sql.DB
+	// routines holds those of its template, and forCopies what Freeze has read.
+	routines  routines
+	forCopies struct {
+		routines routines
+		settings [][2]string
+	}
 
 	mu sync.Mutex
 	// sessions holds the open ones of all proxies, and pids all that the server has started for them.
@@ -26,7 +30,7 @@ type database struct {
 }
 
 // create makes a copy of the named template, or an empty database.
-func (s *server) create(template string) (step.Store, error) {
+func (s *server) create(template string) (*database, error) {
 	d := &database{server: s, name: fmt.Sprintf("%s_%d", s.prefix, s.count.Add(1)), sessions: map[*session]bool{}, pids: map[int32]bool{}}
 	statement := "CREATE DATABASE " + d.name
 	if template != "" {
@@ -44,7 +48,19 @@ func (s *server) create(template string) (step.Store, error) {
 	return d, nil
 }
 
-func (d *database) Copy() (step.Store, error) { return d.server.create(d.name) }
+func (d *database) Copy() (step.Store, error) {
+	c, err := d.server.create(d.name)
+	if err != nil {
+		return nil, err
+	}
+	c.routines = d.forCopies.routines
+	for _, setting := range d.forCopies.settings {
+		if _, err := d.server.admin.Exec(setting[0] + c.name + setting[1]); err != nil {
+			return nil, errors.Join(fmt.Errorf("copying the settings of the database: %w", err), c.Close())
+		}
+	}
+	return c, nil
+}
 
 // Close drops d in the background. [Product.Close] waits for that, and returns any error.
 func (d *database) Close() error {
@@ -62,40 +78,6 @@ func (d *database) Close() error {
 	return nil
 }
 
-// userTables selects the tables that hold the service's data. A partition is read through its parent.
-const userTables = `
-	SELECT c.oid FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
-	WHERE c.relkind IN ('r', 'p') AND NOT c.relispartition AND n.nspname !~ '^(pg_|information_schema$)'
-		AND pg_has_role(c.relowner, 'USAGE')`
-
-func (d *database) Rows() (map[string][]string, error) {
-	names, err := column[string](d.db, "SELECT oid::regclass::text FROM ("+userTables+") t")
-	if err != nil || len(names) == 0 {
-		return nil, err
-	}
-	tables, queries := map[string][]string{}, make([]string, len(names))
-	for i, name := range names {
-		queries[i] = fmt.Sprintf("SELECT %d, to_jsonb(t.*)::text FROM %s t", i, name)
-		names[i] = strings.ReplaceAll(name, `"`, "")
-		tables[names[i]] = nil
-	}
-	// A transaction that the service has left open may hold an exclusive lock.
-	rows, err := d.db.Query("SET lock_timeout = '30s';" + strings.Join(queries, " UNION ALL "))
-	if err != nil {
-		return nil, err
-	}
-	defer rows.Close()
-	for rows.Next() {
-		var table int
-		var row string
-		if err := rows.Scan(&table, &row); err != nil {
-			return nil, err
-		}
-		tables[names[table]] = append(tables[names[table]], row)
-	}
-	return tables, rows.Err()
-}
-
 // sequences selects the ascending sequences of the service.
 const sequences = `
 	SELECT seqrelid, seqmax, coalesce(pg_sequence_last_value(seqrelid), seqstart) AS last
@@ -104,9 +86,15 @@ const sequences = `
 
 // Freeze gives each sequence a range of its own, far from small numbers.
 // A generated number then tells which column it came from.
-func (d *database) Freeze() error {
+func (d *database) Freeze() (err error) {
 	defer d.db.Close() // a template must have no session
-	_, err := d.db.Exec(`
+	if d.forCopies.routines, err = readRoutines(d.db); err != nil {
+		return err
+	}
+	if d.forCopies.settings, err = readSettings(d.db); err != nil {
+		return err
+	}
+	_, err = d.db.Exec(`
 		SELECT setval(seqrelid, least(greatest(last, next), greatest(last, seqmax - 1000))) FROM (
 			SELECT *, (coalesce(max(last) FILTER (WHERE last < 1e6) OVER (), 0) / 1000 + row_number() OVER (ORDER BY seqrelid)) * 1000 AS next
 			FROM (` + sequences + `) s) s`)
@@ -116,30 +104,6 @@ func (d *database) Freeze() error {
 // Vary advances each sequence within its range.
 func (d *database) Vary() error {
 	_, err := d.db.Exec(`SELECT setval(seqrelid, last + 500) FROM (` + sequences + `) s WHERE last <= seqmax - 1000`)
-	return err
-}
-
-// Age moves the times of the last day and of the future back, unless they are among fixed.
-// No trigger runs, and a column is left alone if a constraint forbids the change.
-func (d *database) Age(by time.Duration, fixed []time.Time) error {
-	var texts []string
-	for _, t := range fixed {
-		texts = append(texts, t.UTC().Format(time.RFC3339Nano))
-	}
-	_, err := d.db.Exec(`SET lock_timeout = '30s'; DO ` + pq.QuoteLiteral(`
-		DECLARE col record;
-		BEGIN
-			FOR col IN SELECT attrelid::regclass AS tab, attname FROM pg_attribute
-				WHERE attrelid IN (`+userTables+`) AND atttypid IN ('timestamp'::regtype, 'timestamptz'::regtype) AND attgenerated = ''
-			LOOP BEGIN
-				EXECUTE format('ALTER TABLE %s DISABLE TRIGGER USER', col.tab);
-				EXECUTE format('UPDATE %s SET %2$I = %2$I - $2
-					WHERE %2$I > now() - interval ''1 day'' AND %2$I <> ALL ($1)', col.tab, col.attname)
-					USING `+pq.QuoteLiteral("{"+strings.Join(texts, ",")+"}")+`::timestamptz[], make_interval(secs => `+fmt.Sprint(int(by.Seconds()))+`);
-				EXECUTE format('ALTER TABLE %s ENABLE TRIGGER USER', col.tab);
-			EXCEPTION WHEN integrity_constraint_violation OR object_in_use OR deadlock_detected THEN NULL;
-			END; END LOOP;
-		END`))
 	return err
 }
 

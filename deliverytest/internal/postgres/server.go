@@ -48,7 +48,11 @@ func NewProduct() *Product {
 			return nil, err
 		}
 		p.opened.Store(s)
-		return s.create("")
+		d, err := s.create("")
+		if err != nil {
+			return nil, err
+		}
+		return d, nil
 	}
 	return p
 }
@@ -80,7 +84,10 @@ type server struct {
 	url              *url.URL
 	network, address string
 	prefix           string
-	admin            *sql.DB
+	isTemporary      bool
+	// searchPath is that of its sessions, whatever a migration sets, since the names of tables depend on it.
+	searchPath string
+	admin      *sql.DB
 	// presence keeps one session open.
 	presence *sql.Conn
 	count    atomic.Int64
@@ -88,13 +95,14 @@ type server struct {
 	drops      sync.WaitGroup
 	mu         sync.Mutex
 	dropErrors []error
+	usesRoles  bool
 }
 
 // temporary is shared by the tests of a program.
 var temporary = sync.OnceValues(startTemporary)
 
 // open connects to the server that [Variable] names, or else to a temporary one,
-// and drops the databases that killed tests have left there.
+// and drops the databases and roles that killed tests have left there.
 func open() (*server, error) {
 	address := os.Getenv(Variable)
 	if address == "" {
@@ -111,7 +119,7 @@ func open() (*server, error) {
 	if _, err := rand.Read(random); err != nil {
 		return nil, err
 	}
-	s.prefix = "deliverytest_" + hex.EncodeToString(random)
+	s.prefix, s.isTemporary = "deliverytest_"+hex.EncodeToString(random), os.Getenv(Variable) == ""
 	if s.admin, err = s.connect(strings.TrimPrefix(s.url.Path, "/")); err != nil {
 		return nil, err
 	}
@@ -121,11 +129,15 @@ func open() (*server, error) {
 		s.admin.Close()
 		return nil, fmt.Errorf("cannot connect to PostgreSQL at %s: %w", s.address, err)
 	}
-	if err := s.sweep(); err != nil {
+	_, err = s.admin.Exec(advanceTransactions)
+	if err := cmp.Or(err, s.admin.QueryRow("SHOW search_path").Scan(&s.searchPath), s.sweep()); err != nil {
 		return nil, errors.Join(err, s.close())
 	}
 	return s, nil
 }
+
+// advanceTransactions gives a new server the IDs of one that has run for a while. A small number is not taken for a generated one.
+const advanceTransactions = `DO $$ BEGIN WHILE txid_current() < 2000 LOOP SET LOCAL synchronous_commit = off; COMMIT; END LOOP; END $$`
 
 // parse reads a URL. Its errors do not quote it, since it may hold a password.
 func parse(address string) (*server, error) {
@@ -156,7 +168,10 @@ func parse(address string) (*server, error) {
 // connect returns a pool that does not go through a proxy.
 func (s *server) connect(database string) (*sql.DB, error) {
 	u := *s.url
-	u.Path, u.RawQuery = "/"+database, u.RawQuery+"&timezone=UTC&application_name="+s.prefix
+	u.Path, u.RawQuery = "/"+database, u.RawQuery+"&timezone=UTC&statement_timeout=0&application_name="+s.prefix
+	if s.searchPath != "" {
+		u.RawQuery += "&search_path=" + url.QueryEscape(s.searchPath)
+	}
 	return Connect(u.String())
 }
 
@@ -177,7 +192,7 @@ func (s *server) sweep() error {
 	for _, name := range names {
 		_ = s.drop(name) // another test may be sweeping too, and a later one will try again
 	}
-	return err
+	return cmp.Or(err, s.sweepRoles())
 }
 
 // drop forces sessions out only if it must, since the role may not do that to a worker of autovacuum.
@@ -191,23 +206,8 @@ func (s *server) drop(name string) (err error) {
 }
 
 func (s *server) close() error {
-	s.drops.Wait()
+	if s.drops.Wait(); s.usesRoles {
+		s.dropErrors = append(s.dropErrors, s.sweep())
+	}
 	return errors.Join(append(s.dropErrors, s.presence.Close(), s.admin.Close())...)
-}
-
-// column runs a query that has one column.
-func column[T any](db *sql.DB, query string, args ...any) (values []T, err error) {
-	rows, err := db.Query(query, args...)
-	if err != nil {
-		return nil, err
-	}
-	defer rows.Close()
-	for rows.Next() {
-		var v T
-		if err := rows.Scan(&v); err != nil {
-			return nil, err
-		}
-		values = append(values, v)
-	}
-	return values, rows.Err()
 }

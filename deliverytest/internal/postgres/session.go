@@ -151,9 +151,19 @@ func (s *session) carryRequests(from *bufio.Reader) {
 		if err != nil {
 			return
 		}
-		request = append(request, m...)
 		first, rest, _ := bytes.Cut(m[5:], []byte{0})
 		second, _, _ := bytes.Cut(rest, []byte{0})
+		switch m[0] {
+		case 'Q':
+			m, err = s.confined(m, 5, first)
+		case 'P':
+			m, err = s.confined(m, min(len(m), 5+len(first)+1), second)
+		}
+		if err != nil {
+			s.proxy.gate.Refuse("preparing for a statement about roles: " + err.Error())
+			return
+		}
+		request = append(request, m...)
 		switch m[0] {
 		case 'P': // Parse
 			prepared[string(first)] = string(second)
@@ -184,14 +194,23 @@ func (s *session) carryRequests(from *bufio.Reader) {
 	}
 }
 
+// confined returns the message that the server gets for m, which has sql at an offset.
+func (s *session) confined(m []byte, at int, sql []byte) ([]byte, error) {
+	text, err := s.proxy.confineRoles(string(sql))
+	if text == string(sql) {
+		return m, err
+	}
+	return message(m[0], string(m[5:at])+text+string(m[at+len(sql):])), err
+}
+
 // send passes on a request that executes sql, or what the gate wants in its place.
 func (s *session) send(request []byte, sql string) error {
 	raise := func(first, text string) []byte {
 		return message('Q', first+"DO $$ BEGIN RAISE '"+text+"' USING ERRCODE = 'insufficient_resources'; END $$\x00")
 	}
 	code := codeOf(sql)
-	if m := otherData.FindStringSubmatch(code); m != nil {
-		return s.write(raise("", "deliverytest: "+strings.ToUpper(m[1])+" is not allowed, since a test may change only the database that it is given"), s.housekeeping(), "")
+	if verb := changesOtherData(code, s.proxy.name); verb != "" {
+		return s.write(raise("", "deliverytest: "+verb+" is not allowed, since a test may change only the database that it is given"), s.housekeeping(), "")
 	} else if housekeeping.MatchString(code) {
 		return s.write(request, s.housekeeping(), "")
 	}
@@ -199,7 +218,7 @@ func (s *session) send(request []byte, sql string) error {
 	isAlone := len(s.pending) == 0 && !s.isInTx.Load()
 	s.mu.Unlock()
 	statement := parseStatement(sql, code)
-	statement.Session, statement.CommitsItself = s, isAlone && write.MatchString(code)
+	statement.Session, statement.CommitsItself = s, isAlone && s.proxy.routines.canHold(sql)
 	statement.IsBesideTx = isAlone && s.proxy.has(func(other *session) bool { return other.proxy == s.proxy && other.isInTx.Load() })
 	verdict, after := s.proxy.gate.Before(statement)
 	switch {

@@ -19,7 +19,7 @@ var (
 	commit       = regexp.MustCompile(`(?i)^(?:COMMIT|END)\b`)
 	write        = regexp.MustCompile(`(?i)^(?:INSERT|UPDATE|DELETE|MERGE|WITH)\b[^;]*[; ]*$`)
 	values       = regexp.MustCompile(`\$?\b\d[\d.]*(?: ?, ?\$?\d[\d.]*)*`)
-	otherData    = regexp.MustCompile(`(?i)(?:^|;) ?((?:CREATE|DROP|ALTER) DATABASE|ALTER SYSTEM)\b`)
+	otherData    = regexp.MustCompile(`(?i)(?:^|;) ?((?:CREATE|DROP|ALTER) DATABASE|ALTER SYSTEM)\b(?: "?(\w+)"? (?:RE)?SET\b)?`)
 )
 
 // parseStatement describes sql, for which [codeOf] has returned code. Its name is its verb and first table, such as "UPDATE orders".
@@ -42,6 +42,16 @@ func parseStatement(sql, code string) step.Step {
 	}
 	s.IsSchemaWork = schemaWork.MatchString(s.Shape) || history.MatchString(s.Name)
 	return s
+}
+
+// changesOtherData returns the verb of a statement in code that reaches beyond the data and the settings of a database, or "".
+func changesOtherData(code, database string) string {
+	for _, m := range otherData.FindAllStringSubmatch(code, -1) {
+		if m[2] != database {
+			return strings.ToUpper(m[1])
+		}
+	}
+	return ""
 }
 
 // codeOf returns sql without its comments and strings.

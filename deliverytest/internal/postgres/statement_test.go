@@ -20,11 +20,14 @@ func TestParseStatement(t *testing.T) {
 func TestOtherData(t *testing.T) {
 	for sql, want := range map[string]bool{
 		"CREATE TABLE t (); drop\n database shop":         true,
+		`ALTER DATABASE "own" SET search_path = app`:      false,
+		"ALTER DATABASE shop SET search_path = app":       true,
+		"ALTER DATABASE own RENAME TO shop":               true,
 		"alter system set fsync = off":                    true,
 		"INSERT INTO notes VALUES ('; DROP DATABASE it')": false,
 		"-- CREATE DATABASE shop;\nCREATE TABLE t ()":     false,
 	} {
-		if got := otherData.MatchString(codeOf(sql)); got != want {
+		if got := changesOtherData(codeOf(sql), "own") != ""; got != want {
 			t.Errorf("%q is refused: %t", sql, got)
 		}
 	}

@@ -14,7 +14,8 @@ import (
 	"slices"
 	"strconv"
 	"syscall"
-	"time"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/scratch"
 )
 
 // This file starts a server that ends with the test program, however that ends.
@@ -62,11 +63,12 @@ func startTemporary() (string, error) {
 	if account != nil || len(parent) > 60 { // that user may have no access, and the path of a socket is short
 		parent = "/tmp"
 	}
-	removeAbandoned(parent)
-	dir, err := os.MkdirTemp(parent, "deliverytest-postgres-")
+	scratch.Sweep(parent) // a server ends by itself once its directory is gone
+	home, err := scratch.New(parent, "postgres")
 	if err != nil {
 		return "", err
 	}
+	dir := home.Path
 	command := func(name string, args ...string) *exec.Cmd {
 		cmd := exec.Command(name, args...)
 		cmd.Dir, cmd.Env = "/", []string{"PATH=/usr/bin:/bin:" + os.Getenv("PATH"), "LC_ALL=C", "LD_LIBRARY_PATH=" + os.Getenv("LD_LIBRARY_PATH")}
@@ -74,8 +76,8 @@ func startTemporary() (string, error) {
 		return cmd
 	}
 	ctl, data, log := filepath.Join(bin, "pg_ctl"), filepath.Join(dir, "data"), filepath.Join(dir, "log")
-	if err := watch(dir, account, command("/bin/sh", "-c", watchdog, "deliverytest", ctl, dir)); err != nil {
-		return "", errors.Join(err, os.RemoveAll(dir))
+	if err := watch(home, account, command("/bin/sh", "-c", watchdog, "deliverytest", ctl, dir)); err != nil {
+		return "", errors.Join(err, home.Remove())
 	}
 	if out, err := command(filepath.Join(bin, "initdb"), "-D", data, "-U", "postgres", "-A", "trust", "-E", "UTF8", "--no-locale", "--no-sync").CombinedOutput(); err != nil {
 		return "", fmt.Errorf("initdb: %w\n%s%s", err, out, howToStart)
@@ -119,14 +121,10 @@ func unprivileged() (*syscall.Credential, error) {
 	return nil, errors.New("PostgreSQL does not run as root, and there is no user postgres or nobody. " + howToStart)
 }
 
-// watch locks dir, gives it to account, and starts the watchdog.
-func watch(dir string, account *syscall.Credential, shell *exec.Cmd) error {
-	locked, err := lock(dir)
-	if err != nil {
-		return err
-	}
+// watch gives dir to account, and starts the watchdog, which keeps dir locked until it has stopped the server.
+func watch(dir *scratch.Dir, account *syscall.Credential, shell *exec.Cmd) error {
 	if account != nil {
-		if err := os.Chown(dir, int(account.Uid), int(account.Gid)); err != nil {
+		if err := os.Chown(dir.Path, int(account.Uid), int(account.Gid)); err != nil {
 			return err
 		}
 	}
@@ -134,32 +132,6 @@ func watch(dir string, account *syscall.Credential, shell *exec.Cmd) error {
 	if err != nil {
 		return err
 	}
-	held = append(held, locked, pipe)
+	held, shell.ExtraFiles = append(held, dir.Lock, pipe), []*os.File{dir.Lock}
 	return shell.Start()
-}
-
-func lock(dir string) (*os.File, error) {
-	f, err := os.Open(dir)
-	if err != nil {
-		return nil, err
-	}
-	if err := syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); err != nil {
-		f.Close()
-		return nil, err
-	}
-	return f, nil
-}
-
-// removeAbandoned removes the directories that no program has locked. A server ends by itself once its directory is gone.
-func removeAbandoned(parent string) {
-	dirs, _ := filepath.Glob(filepath.Join(parent, "deliverytest-postgres-[0-9]*"))
-	for _, dir := range dirs {
-		if info, err := os.Lstat(dir); err != nil || !info.IsDir() || time.Since(info.ModTime()) < time.Minute { // a new one may not be locked yet
-			continue
-		}
-		if locked, err := lock(dir); err == nil {
-			os.RemoveAll(dir)
-			locked.Close()
-		}
-	}
 }
