@@ -29,8 +29,8 @@ type client struct {
 	members map[member]bool
 }
 
-// A member is a consumer in a group.
-type member struct{ group, id string }
+// A member is a consumer in a group. A static one is known by its instance.
+type member struct{ group, id, instance string }
 
 func (c *client) IsSubscribed() bool {
 	c.mu.Lock()
@@ -112,6 +112,9 @@ func (c *client) Leave() {
 	for m := range members {
 		request := kmsg.NewPtrLeaveGroupRequest()
 		request.Group, request.Members = m.group, []kmsg.LeaveGroupRequestMember{{MemberID: m.id}}
+		if m.instance != "" {
+			request.Members[0].InstanceID = &m.instance
+		}
 		request.RequestWith(ctx, c.admin) // it may have left by itself
 	}
 }

@@ -1,6 +1,7 @@
 package kafkatest
 
 import (
+	"encoding/binary"
 	"net"
 	"slices"
 
@@ -34,18 +35,45 @@ func (c *client) join(x *exchange, request *kmsg.JoinGroupRequest) ([]byte, erro
 	for _, topic := range topics {
 		c.commits[subscription{request.Group, topic}] += 0
 	}
-	if request.MemberID != "" {
-		c.members[member{request.Group, request.MemberID}] = true
-	}
 	c.mu.Unlock()
-	if request.MemberID != "" { // the answer may wait for other members
-		return x.forward()
+	if request.MemberID == "" && request.InstanceID == nil {
+		answer, err := c.name(x, request)
+		if answer != nil || err != nil {
+			return answer, err
+		}
 	}
-	return edit(x, func(r *kmsg.JoinGroupResponse) {
-		c.mu.Lock()
-		defer c.mu.Unlock()
-		c.members[member{request.Group, r.MemberID}] = true
-	})
+	m := member{group: request.Group, id: request.MemberID}
+	if request.InstanceID != nil {
+		m = member{group: request.Group, instance: *request.InstanceID}
+	}
+	c.mu.Lock()
+	c.members[m] = true
+	c.mu.Unlock()
+	return x.forward()
+}
+
+// name gets the ID for a new member, and returns the answer for its client if it cannot go on to join.
+//
+// A join waits for the other members, and the process may end meanwhile. Leave must then know the ID, or the group
+// would wait for its timeouts. If two of those end at once, kfake removes a member twice, and refuses all later ones.
+// Before version 4 the ID comes only at the end of the join, so the proxy asks for it in that version.
+func (c *client) name(x *exchange, request *kmsg.JoinGroupRequest) ([]byte, error) {
+	const asksForID = 4
+	if request.Version >= asksForID {
+		return edit(x, func(r *kmsg.JoinGroupResponse) {
+			c.mu.Lock()
+			defer c.mu.Unlock()
+			c.members[member{group: request.Group, id: r.MemberID}] = true
+		})
+	}
+	newer := *request
+	if newer.Version = asksForID; request.Version == 0 {
+		newer.RebalanceTimeoutMillis = request.SessionTimeoutMillis
+	}
+	probe := &exchange{ctx: x.ctx, request: &newer, header: slices.Clone(x.header), server: x.server}
+	binary.BigEndian.PutUint16(probe.header[2:], asksForID)
+	_, err := edit(probe, func(r *kmsg.JoinGroupResponse) { request.MemberID = r.MemberID }) // without one, the join gets the same error
+	return nil, err
 }
 
 // startAtFirst makes a new group look like one that has run before. Otherwise a client

@@ -1,0 +1,72 @@
+package kafkatest
+
+import (
+	"context"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+	"github.com/twmb/franz-go/pkg/kversion"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+)
+
+func openServer(t *testing.T) step.Server {
+	s, err := open()
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { s.Close() })
+	return s
+}
+
+// TestCrashWhileJoining ends a process whose second member waits for the first to join again, as those of kafka-go do.
+func TestCrashWhileJoining(t *testing.T) {
+	const timeouts = 30 * time.Second
+	s, versions := openServer(t), kversion.Stable()
+	versions.SetMaxKeyVersion(kmsg.JoinGroup.Int16(), 1)
+	join := func(l *step.Link) (*kmsg.JoinGroupResponse, error) {
+		c, err := kgo.NewClient(kgo.SeedBrokers(l.Addr()), kgo.MaxVersions(versions), kgo.RequestRetries(0))
+		if err != nil {
+			return nil, err
+		}
+		defer c.Close()
+		r := kmsg.NewPtrJoinGroupRequest()
+		r.Group, r.ProtocolType, r.Protocols = "g", "consumer", []kmsg.JoinGroupRequestProtocol{{Name: "range"}}
+		r.SessionTimeoutMillis, r.RebalanceTimeoutMillis = int32(timeouts.Milliseconds()), int32(timeouts.Milliseconds())
+		return r.RequestWith(context.Background(), c)
+	}
+	for began, restarts := time.Now(), 0; restarts < 5; restarts++ {
+		l, err := step.Listen(s, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if r, err := join(l); err != nil || r.ErrorCode != 0 || len(r.Members) != 1 {
+			t.Fatalf("after %d restarts, a join gets %+v, %v", restarts, r, err)
+		}
+		go join(l)
+		time.Sleep(100 * time.Millisecond)
+		l.Cut()
+		l.Wait()
+		l.Client.(*client).Leave()
+		if l.Close(); time.Since(began) >= timeouts {
+			t.Fatal("the group has waited for a member that has ended")
+		}
+	}
+}
+
+func TestUnfed(t *testing.T) {
+	c := openServer(t).Connect(nil, nil).(*client)
+	topics := []string{"credits", "credits.retry", "debits"}
+	if err := c.createTopics(topics); err != nil {
+		t.Fatal(err)
+	}
+	for _, topic := range topics {
+		c.noteFetch(&kmsg.FetchRequest{Topics: []kmsg.FetchRequestTopic{{Topic: topic, Partitions: make([]kmsg.FetchRequestTopicPartition, 1)}}})
+	}
+	if _, err := c.send(Message{Topic: "credits"}); err != nil || !slices.Equal(c.Unfed(), []string{"debits"}) {
+		t.Errorf("got %q, %v", c.Unfed(), err)
+	}
+}
