@@ -193,6 +193,7 @@ func (x *connection) translate(f frame) (answer *frame, note string) {
 	case f.kind == headerFrame: // x-death names queues and exchanges
 		if h, err := decodeHeader(f.payload); err == nil {
 			h.headers.mapTexts(x.shown)
+			h.headers.showExpiries(func(name string) bool { return x.queues[name] != nil && !x.queues[name].isConsumed })
 			return replace(h.encode()), ""
 		}
 		fallthrough

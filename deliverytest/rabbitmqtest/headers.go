@@ -64,3 +64,40 @@ func (e entry) text() string {
 	}
 	return string(e.value)
 }
+
+// showExpiries says "expired" where the test has ended the wait in a queue by a rejection.
+// hasNoConsumer selects the queues in which nobody else can have rejected a message.
+func (t table) showExpiries(hasNoConsumer func(queue string) bool) {
+	isOurs := func(t table, prefix string) bool {
+		return string(t.get(prefix+"reason")) == "rejected" && hasNoConsumer(string(t.get(prefix+"queue")))
+	}
+	for i, e := range t {
+		if prefix, ok := strings.CutSuffix(e.name, "reason"); ok && fromBroker.MatchString(e.name) && isOurs(t, prefix) {
+			t[i].value = []byte("expired")
+		} else if e.name == "x-death" {
+			for j, death := range e.nested {
+				if isOurs(death.nested, "") {
+					e.nested[j].nested = death.nested.with(entry{name: "reason", kind: textKind, value: []byte("expired")})
+				}
+			}
+			t[i].nested = mergeDeaths(e.nested)
+		}
+	}
+}
+
+// mergeDeaths leaves one entry for each queue and reason, as the broker does. A message may also have expired by itself.
+func mergeDeaths(deaths table) (merged table) {
+	count := func(death entry) uint64 { return entry{value: death.nested.get("count")}.number() }
+	for _, death := range deaths {
+		i := slices.IndexFunc(merged, func(other entry) bool {
+			isEqual := func(name string) bool { return slices.Equal(other.nested.get(name), death.nested.get(name)) }
+			return isEqual("queue") && isEqual("reason")
+		})
+		if i < 0 {
+			merged = append(merged, death)
+		} else {
+			merged[i].nested = merged[i].nested.with(entry{name: "count", kind: 'l', value: fields{}.longLong(count(merged[i]) + count(death))})
+		}
+	}
+	return merged
+}

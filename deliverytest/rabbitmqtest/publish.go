@@ -52,7 +52,7 @@ func (x *connection) publish(r request) error {
 	switch q := x.queues[p.key]; {
 	case !ch.wantsConfirms:
 		risk = step.Unconfirmed
-	case !h.isPersistent, p.exchange == "" && q != nil && !q.isDurable:
+	case !h.isPersistent && !x.storesAll(p.route), p.exchange == "" && q != nil && !q.isDurable:
 		risk = step.Transient
 	}
 	if q := x.queues[h.replyTo]; q != nil {

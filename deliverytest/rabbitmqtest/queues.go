@@ -16,7 +16,7 @@ import (
 
 // A queue is what the service has said about one.
 type queue struct {
-	isDurable, isConsumed, hasDelivered bool
+	isDurable, isQuorum, isConsumed, hasDelivered bool
 	// isNameless reports whether the broker was to name it, isPrivate whether it is that or exclusive,
 	// and isForReplies whether a message has named it as reply-to.
 	isNameless, isPrivate, isForReplies bool

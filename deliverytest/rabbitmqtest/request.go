@@ -91,6 +91,10 @@ func (x *connection) rename(r request, f frame) []frame {
 	case basicConsume:
 		const noAck = 2
 		payload, name, tag, bits := start(), x.queueName(r), cmp.Or(r.shortString(), randomName()), r.octet()
+		if name == "amq.rabbitmq.reply-to" {
+			r.err = errors.New("direct reply-to is not supported")
+			return nil
+		}
 		x.editQueue(name, func(q *queue) {
 			q.isConsumed, x.consumed[name] = true, true
 			x.channel(r.channel).consumers[tag] = consumer{name, bits&noAck == 0}
@@ -186,6 +190,7 @@ func (x *connection) declareQueue(r request) []frame {
 			return
 		}
 		q.isDurable, q.isNameless, q.isPrivate = bits&durable != 0, given == "", given == "" || bits&exclusive != 0
+		q.isQuorum = string(args.get("x-queue-type")) == "quorum"
 		ttl := args.get("x-message-ttl")
 		q.ttl = time.Duration((&decoder{rest: ttl}).number(len(ttl))) * time.Millisecond
 		if exchange := args.get(deadLetterExchange); exchange != nil {

@@ -49,6 +49,12 @@ func (s *server) takers(r route) (names []string) {
 	return names
 }
 
+// storesAll reports whether only quorum queues take a message, which also store a transient one. The caller holds s.mu.
+func (s *server) storesAll(r route) bool {
+	names := s.takers(r)
+	return len(names) > 0 && !slices.ContainsFunc(names, func(name string) bool { return !s.queues[name].isQuorum })
+}
+
 // selects reports whether a binding of an exchange of the given type may take a message with a key.
 func selects(kind, pattern, key string) bool {
 	switch kind {
