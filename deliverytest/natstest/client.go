@@ -6,10 +6,10 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"sync"
 
 	natsd "github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go"
-	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
 )
@@ -20,6 +20,10 @@ var _ step.Consumer = (*client)(nil)
 type client struct {
 	*server
 	gate step.Gate
+	// joining sets host and cluster, before the process has the address.
+	joining sync.Once
+	host    step.Host
+	cluster *cluster
 
 	// The fields below are guarded by server.mu.
 
@@ -123,10 +127,7 @@ func (c *client) send(m Message) (missing string, err error) {
 	if !slices.ContainsFunc(readers, func(r reader) bool { return r.takes(m.Subject) }) {
 		return c.sendDirectly(message)
 	}
-	if id := message.Header.Get(jetstream.MsgIDHeader); id != "" {
-		message.Header.Del(jetstream.MsgIDHeader)
-		message.Header.Set(hiddenID, id)
-	}
+	c.hideID(message, readers)
 	stored, err := c.js.PublishMsg(context.Background(), message)
 	if err != nil {
 		return "", fmt.Errorf("publishing to %s: %w", m.Subject, err)
@@ -151,10 +152,6 @@ func (c *client) sendDirectly(m *nats.Msg) (missing string, err error) {
 	}
 	return "", errors.Join(c.admin.PublishMsg(m), c.admin.FlushTimeout(patience))
 }
-
-// hiddenID stands for the header Nats-Msg-Id on the server, and has the same length. A stream would drop
-// a duplicate with that header, but not a redelivery, which is what the test's duplicates stand for.
-const hiddenID = "Test-Msg-Id"
 
 func (c *client) Unsettled() (string, error) {
 	readers, err := c.readers()
@@ -187,6 +184,7 @@ func (c *client) Expire() {
 	c.held = map[string]bool{}
 	c.mu.Unlock()
 	for subject := range held {
+		c.skip(c.ackWait(subject))
 		c.admin.Publish(subject, []byte("-NAK")) // Unsettled shows if that fails
 	}
 }

@@ -14,6 +14,7 @@
 //
 // In results, a message has its subject as the topic, its headers and its body.
 // Its ID is the header Nats-Msg-Id, or else one that is named like id, message-id or event_id.
+// A write to a key-value bucket is a step, and each bucket is compared as a state with the name $KV.BUCKET.
 // TLS is not supported.
 package natstest
 
@@ -28,12 +29,13 @@ var product = &step.Product{Name: "NATS", Open: open}
 
 // URL returns the address of the server for p, in the form nats://127.0.0.1:PORT. Call it in Start.
 func URL(p *deliverytest.Process) string {
-	_, addr := step.HostOf(p).Attach(product)
+	_, addr := attach(p)
 	return "nats://" + addr
 }
 
 // A Message is one that the test sends. Body may hold any bytes.
 // A duplicate stands for a redelivery, and so arrives even if it has the header Nats-Msg-Id.
+// It then has the sequence number of the first.
 type Message struct {
 	Subject string
 	Headers map[string]string `json:",omitempty"`
@@ -44,8 +46,8 @@ type Message struct {
 // The handler waits until the program has subscribed to the subject, and then publishes the message.
 func Sender(p *deliverytest.Process) deliverytest.Handler[Message] {
 	host := step.HostOf(p)
-	c, _ := host.Attach(product)
+	c, _ := attach(p)
 	return func(ctx context.Context, m Message) error {
-		return host.Send(step.Delivery{Topic: m.Subject, Try: func() (string, error) { return c.(*client).send(m) }})
+		return host.Send(step.Delivery{Topic: m.Subject, Try: func() (string, error) { return c.send(m) }})
 	}
 }

@@ -2,23 +2,18 @@ package natstest
 
 import (
 	"bufio"
-	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
-	"maps"
 	"net"
-	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 	"sync"
 	"time"
 
 	natsd "github.com/nats-io/nats-server/v2/server"
-	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
@@ -30,6 +25,8 @@ import (
 type connection struct {
 	*client
 	conn, upstream net.Conn
+	// toBuckets leads to the server with the buckets, if that is another.
+	toBuckets net.Conn
 
 	awaitedMu sync.Mutex
 	// awaited holds the publishes that a stream has yet to answer, by the subject for that answer.
@@ -77,28 +74,17 @@ func readOperation(from *bufio.Reader) (o operation, err error) {
 	return o, err
 }
 
-// message returns that of a publish, and whether its ID is one by which a stream drops copies.
-func (o operation) message() (m step.Message, hasID bool) {
-	var header nats.Header
-	if len(o.header) > 0 {
-		header, _ = nats.DecodeHeadersMsg(o.header) // no consumer can read one that is damaged
-	}
-	var others []step.Header
-	for _, name := range slices.Sorted(maps.Keys(header)) {
-		if name != jetstream.MsgIDHeader && !strings.HasPrefix(name, "Nats-Expected-") { // those are for the stream
-			others = append(others, step.Header{Name: name, Value: strings.Join(header[name], ", ")})
-		}
-	}
-	m = step.Message{Topic: o.args[0], ID: header.Get(jetstream.MsgIDHeader), Body: o.body}
-	return m.WithHeaders(others), m.ID != ""
-}
-
 func (c *client) Serve(_ context.Context, conn net.Conn) {
 	upstream, err := c.natsd.InProcessConn()
 	if err != nil {
 		return
 	}
 	x := &connection{client: c, conn: conn, upstream: upstream, awaited: map[string]step.After{}}
+	disconnect, err := x.connectToBuckets()
+	if err != nil {
+		upstream.Close()
+		return
+	}
 	ended := make(chan struct{})
 	go func() {
 		defer close(ended)
@@ -116,6 +102,7 @@ func (c *client) Serve(_ context.Context, conn net.Conn) {
 	conn.Close()
 	<-ended
 	upstream.Close()
+	disconnect()
 	for _, after := range x.awaited {
 		after(step.Answer{})
 	}
@@ -139,13 +126,10 @@ const (
 	pullPrefix = "$JS.API.CONSUMER.MSG.NEXT."
 )
 
-// replicas matches the number of replicas in the configuration of a stream or a consumer, if one server is too few.
-var replicas = regexp.MustCompile(`("num_replicas": ?)[2-9]`)
-
 func (x *connection) carryRequests() {
 	for from := bufio.NewReader(x.conn); ; {
 		o, err := readOperation(from)
-		if o.verb == "PUB" && len(o.args) > 1 {
+		if x.mirror(o); o.verb == "PUB" && len(o.args) > 1 {
 			x.noteInbox(o.args[1])
 		}
 		switch {
@@ -157,14 +141,15 @@ func (x *connection) carryRequests() {
 			err = x.forward(o)
 		case strings.HasPrefix(o.args[0], ackPrefix):
 			err = x.acknowledge(o)
-		case strings.HasPrefix(o.args[0], "$"):
+		case strings.HasPrefix(o.args[0], "$") && bucketOf(o.args[0]) == "":
 			if names, isPull := strings.CutPrefix(o.args[0], pullPrefix); isPull {
 				stream, name, _ := strings.Cut(names, ".")
 				x.mu.Lock()
 				x.pulls[consumer{stream, name}] = true
 				x.mu.Unlock()
 			} else if strings.HasPrefix(o.args[0], "$JS.API.") {
-				copy(o.body, replicas.ReplaceAll(o.body, []byte("${1}1")))
+				s, _ := x.serverFor(o.args[0])
+				s.lowerReplicas(o)
 			}
 			err = x.forward(o)
 		default:
@@ -177,7 +162,11 @@ func (x *connection) carryRequests() {
 }
 
 func (x *connection) forward(o operation) error {
-	_, err := x.upstream.Write(o.raw)
+	to := x.upstream
+	if o.verb == "PUB" {
+		_, to = x.serverFor(o.args[0])
+	}
+	_, err := to.Write(o.raw)
 	return err
 }
 
@@ -200,13 +189,22 @@ func (x *connection) subscribe(o operation) error {
 }
 
 func (x *connection) acknowledge(o operation) error {
-	switch word, _, _ := strings.Cut(string(o.body), " "); word {
+	x.mu.Lock()
+	if real := x.receipts[o.args[0]]; real != "" {
+		o = o.withSubject(o.args[0], real)
+		o.args[0] = real
+	}
+	x.mu.Unlock()
+	switch word, rest, _ := strings.Cut(string(o.body), " "); word {
 	case "+WPI": // it is still at work
 		return x.forward(o)
 	case "-NAK":
 		x.gate.Note("asks for the message again")
 		const delay = `-NAK {"delay":200000000}` // in place of any longer one
-		if len(o.body) > len(word) {
+		if rest != "" {
+			var asked natsd.ConsumerNakOptions
+			json.Unmarshal([]byte(rest), &asked) // any other form counts as no wait
+			x.skip(asked.Delay)
 			o.raw = []byte("PUB " + strings.Join(o.args, " ") + " " + strconv.Itoa(len(delay)) + "\r\n" + delay + "\r\n")
 		}
 	case "+TERM":
@@ -224,57 +222,6 @@ func (x *connection) acknowledge(o operation) error {
 	return x.forward(o)
 }
 
-// refusal is the answer to a publish that fails.
-const refusal = `{"error":{"code":503,"err_code":10023,"description":"` + step.InjectedFailure + `"}}`
-
-func (x *connection) publish(o operation) error {
-	streams, err := x.streams()
-	if err != nil {
-		return err
-	}
-	m, hasID := o.message()
-	reply := strings.Join(o.args[1:], "")
-	x.mu.Lock()
-	x.published[m.Topic] = true
-	x.mu.Unlock()
-	i := slices.IndexFunc(streams, func(s natsd.StreamDetail) bool { return matches(m.Topic, s.Config.Subjects...) })
-	risk := step.NoRisk
-	switch {
-	case reply == "":
-		risk = step.Unconfirmed
-	case i < 0: // no stream stores it, so the server says that nobody responds, unless it is a request to the service itself
-		x.gate.Note("publishes to " + m.Topic + ", which no stream stores")
-		return x.forward(o)
-	case streams[i].Config.Storage == natsd.MemoryStorage:
-		risk = step.Transient
-	}
-	m.IsDeduplicated = i >= 0 && hasID
-	verdict, after := x.gate.Before(step.Publishing(m, risk))
-	switch {
-	case verdict == step.Pass && reply == "":
-		if err = x.forward(o); after(step.Answer{Outcome: step.Stored}) == step.Cut {
-			return net.ErrClosed
-		}
-		return err
-	case verdict == step.Pass:
-		x.awaitedMu.Lock()
-		x.awaited[reply] = after
-		x.awaitedMu.Unlock()
-		return x.forward(o)
-	}
-	after(step.Answer{})
-	switch {
-	case verdict == step.Cut:
-		return net.ErrClosed
-	case reply == "":
-		return nil
-	case verdict == step.Fail:
-		return x.admin.Publish(reply, []byte(refusal))
-	}
-	answer, err := json.Marshal(jetstream.PubAck{Stream: streams[i].Name, Sequence: streams[i].State.LastSeq + 1})
-	return errors.Join(err, x.admin.Publish(reply, answer))
-}
-
 // carryAnswers reads until the server closes the connection, even if the client has gone.
 func (x *connection) carryAnswers() {
 	for from := bufio.NewReader(x.upstream); ; {
@@ -283,16 +230,25 @@ func (x *connection) carryAnswers() {
 			return
 		}
 		if o.verb == "MSG" {
-			switch x.noteMessage(o) {
-			case step.Cut:
-				x.conn.Close()
-			case step.Fail:
-				o.raw = fmt.Appendf(nil, "MSG %s %d\r\n%s\r\n", strings.Join(o.args, " "), len(refusal), refusal)
-			}
-			copy(o.header, bytes.Replace(o.header, []byte("\n"+hiddenID+":"), []byte("\n"+jetstream.MsgIDHeader+":"), 1))
+			o = x.deliver(o)
 		}
 		x.conn.Write(o.raw)
 	}
+}
+
+// deliver returns what the client gets for a message of the server.
+func (x *connection) deliver(o operation) operation {
+	o.renameHeader(hiddenID, jetstream.MsgIDHeader)
+	switch x.noteMessage(o) {
+	case step.Cut:
+		x.conn.Close()
+	case step.Fail:
+		o.raw = fmt.Appendf(nil, "MSG %s %d\r\n%s\r\n", strings.Join(o.args, " "), len(refusal), refusal)
+	}
+	if reply := o.args[len(o.args)-1]; strings.HasPrefix(reply, ackPrefix) {
+		return o.withSubject(reply, x.shownReceipt(o, reply))
+	}
+	return o
 }
 
 // noteMessage returns the verdict on a message of the server, which may be the answer to a publish.

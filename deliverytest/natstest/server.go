@@ -32,10 +32,20 @@ type server struct {
 	fed map[string]uint64
 	// published holds the subjects that processes have sent to, and inboxes the stems of those for answers.
 	published, inboxes map[string]bool
+	// replicated holds the streams that have asked for several replicas.
+	replicated map[string]bool
+	// sent holds the test's messages with an ID, and receipts the real subject for each acknowledgement that is shown with another.
+	sent     map[content]bool
+	receipts map[string]string
+	// windows holds how long a stream remembers each ID that it was sent, or 0 if that time counts as over.
+	windows map[streamID]time.Duration
 }
 
 func open() (_ step.Server, err error) {
-	s := &server{fed: map[string]uint64{}, published: map[string]bool{}, inboxes: map[string]bool{}}
+	s := &server{
+		fed: map[string]uint64{}, published: map[string]bool{}, inboxes: map[string]bool{}, replicated: map[string]bool{},
+		sent: map[content]bool{}, receipts: map[string]string{}, windows: map[streamID]time.Duration{},
+	}
 	if s.dir, err = scratch.New(os.TempDir(), "nats"); err != nil {
 		return nil, err
 	}
@@ -63,7 +73,10 @@ func open() (_ step.Server, err error) {
 }
 
 func (s *server) Connect(gate step.Gate, _ *net.TCPAddr) step.Client {
-	return &client{server: s, gate: gate, pulls: map[consumer]bool{}, pushes: map[consumer]string{}, subscriptions: map[subscription]string{}, held: map[string]bool{}}
+	return &client{
+		server: s, gate: gate, cluster: newCluster(s),
+		pulls: map[consumer]bool{}, pushes: map[consumer]string{}, subscriptions: map[subscription]string{}, held: map[string]bool{},
+	}
 }
 
 func (s *server) Close() error {

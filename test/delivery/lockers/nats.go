@@ -14,7 +14,7 @@ func connectNATS() (*nats.Conn, jetstream.JetStream) {
 	js := must(jetstream.New(conn, jetstream.WithDefaultTimeout(patience)))
 	config := jetstream.StreamConfig{Name: "STATION", Subjects: []string{"booking.*", "locker.*"}, Replicas: 3}
 	if flaw == "transient" {
-		config.Storage = jetstream.MemoryStorage
+		config.Storage, config.Replicas = jetstream.MemoryStorage, 1
 	}
 	if flaw != "no-stream" && flaw != "core" {
 		must(js.CreateOrUpdateStream(background, config))

@@ -1,0 +1,153 @@
+package natstest
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"maps"
+	"net"
+	"regexp"
+	"slices"
+	"strings"
+
+	natsd "github.com/nats-io/nats-server/v2/server"
+	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+)
+
+// This file makes a step of each publish.
+
+// refusal is the answer to a publish that fails.
+const refusal = `{"error":{"code":503,"err_code":10023,"description":"` + step.InjectedFailure + `"}}`
+
+func (o operation) headers() (header nats.Header) {
+	if len(o.header) > 0 {
+		header, _ = nats.DecodeHeadersMsg(o.header) // no consumer can read one that is damaged
+	}
+	return header
+}
+
+// message returns that of a publish.
+func (o operation) message() step.Message {
+	if bucket := bucketOf(o.args[0]); bucket != "" { // the key may differ between runs
+		return step.Message{Topic: bucket}
+	}
+	header := o.headers()
+	var others []step.Header
+	for _, name := range slices.Sorted(maps.Keys(header)) {
+		if name != jetstream.MsgIDHeader && !strings.HasPrefix(name, "Nats-Expected-") { // those are for the stream
+			others = append(others, step.Header{Name: name, Value: strings.Join(header[name], ", ")})
+		}
+	}
+	return step.Message{Topic: o.args[0], ID: header.Get(jetstream.MsgIDHeader), Body: o.body}.WithHeaders(others)
+}
+
+func (x *connection) publish(o operation) error {
+	subject, reply := o.args[0], strings.Join(o.args[1:], "")
+	s, _ := x.serverFor(subject)
+	streams, err := s.streams()
+	if err != nil {
+		return err
+	}
+	x.mu.Lock()
+	x.published[subject] = true
+	x.mu.Unlock()
+	var stream *natsd.StreamDetail
+	if i := slices.IndexFunc(streams, func(s natsd.StreamDetail) bool { return matches(subject, s.Config.Subjects...) }); i >= 0 {
+		stream = &streams[i]
+	}
+	risk := step.NoRisk
+	switch {
+	case reply == "":
+		risk = step.Unconfirmed
+	case stream == nil: // the server says that nobody responds, unless it is a request to the service itself
+		x.gate.Note("publishes to " + subject + ", which no stream stores")
+		return x.forward(o)
+	case stream.Config.Storage == natsd.MemoryStorage && !s.isReplicated(stream.Name):
+		risk = step.Transient
+	}
+	m, success := o.message(), step.Stored
+	if bucketOf(subject) != "" {
+		x.compareBucket(m.Topic)
+		success = step.Dropped
+	} else if stream != nil && stream.Config.Retention == natsd.InterestPolicy && !s.hasConsumer(stream, subject) {
+		success = step.Forwarded
+	}
+	if id := o.headers().Get(jetstream.MsgIDHeader); stream != nil && id != "" {
+		if m.IsDeduplicated = !s.remember(streamID{stream.Name, id}, stream.Config.Duplicates); !m.IsDeduplicated {
+			x.gate.Note("publishes after a wait that outlasts the duplicate window of the stream " + stream.Name)
+			o.renameHeader(jetstream.MsgIDHeader, hiddenID)
+		}
+	}
+	publishing := step.Publishing(m, risk)
+	publishing.Text = "publish " + subject
+	verdict, after := x.gate.Before(publishing)
+	switch {
+	case verdict == step.Pass && reply == "":
+		if err = x.forward(o); after(step.Answer{Outcome: success}) == step.Cut {
+			return net.ErrClosed
+		}
+		return err
+	case verdict == step.Pass:
+		x.awaitedMu.Lock()
+		x.awaited[reply] = func(a step.Answer) step.Verdict {
+			if a.Outcome == step.Stored {
+				a.Outcome = success
+			}
+			return after(a)
+		}
+		x.awaitedMu.Unlock()
+		return x.forward(o)
+	}
+	after(step.Answer{})
+	switch {
+	case verdict == step.Cut:
+		return net.ErrClosed
+	case reply == "":
+		return nil
+	case verdict == step.Fail:
+		return x.admin.Publish(reply, []byte(refusal))
+	}
+	answer, err := json.Marshal(jetstream.PubAck{Stream: stream.Name, Sequence: stream.State.LastSeq + 1})
+	return errors.Join(err, x.admin.Publish(reply, answer))
+}
+
+// hasConsumer reports whether any consumer of a stream takes a subject.
+func (s *server) hasConsumer(stream *natsd.StreamDetail, subject string) bool {
+	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	defer cancel()
+	handle, err := s.js.Stream(ctx, stream.Name)
+	if err != nil {
+		return false
+	}
+	for name := range handle.ConsumerNames(ctx).Name() {
+		if info, _ := s.describe(consumer{stream.Name, name}); info != nil && (reader{info, stream.Config.Subjects}).takes(subject) {
+			return true
+		}
+	}
+	return false
+}
+
+// replicas matches the number of replicas in the configuration of a stream or a consumer, if one server is too few.
+var replicas = regexp.MustCompile(`("num_replicas": ?)[2-9]`)
+
+// lowerReplicas changes a request in place so that one server is enough, and records that a stream has asked for more.
+func (s *server) lowerReplicas(o operation) {
+	if !replicas.Match(o.body) {
+		return
+	}
+	copy(o.body, replicas.ReplaceAll(o.body, []byte("${1}1")))
+	if words := strings.Split(o.args[0], "."); len(words) == 5 && words[2] == "STREAM" {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		s.replicated[words[4]] = true
+	}
+}
+
+func (s *server) isReplicated(stream string) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.replicated[stream]
+}
