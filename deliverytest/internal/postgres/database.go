@@ -16,8 +16,7 @@ type database struct {
 	server *server
 	name   string
 	db     *sql.DB
-	// routines holds those of its template, and forCopies what Freeze has read.
-	routines  routines
+	// forCopies holds what Freeze has read.
 	forCopies struct {
 		routines routines
 		settings [][2]string
@@ -27,6 +26,8 @@ type database struct {
 	// sessions holds the open ones of all proxies, and pids all that the server has started for them.
 	sessions map[*session]bool
 	pids     map[int32]bool
+	// routines holds those of its template, and those that its clients have defined.
+	routines routines
 }
 
 // create makes a copy of the named template, or an empty database.

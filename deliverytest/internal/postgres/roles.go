@@ -73,7 +73,7 @@ func (d *database) confine(p part) string {
 		code = oneLine(comment.ReplaceAllString(text, " "))
 	}
 	changes := d.foreignChanges(code)
-	if changes == nil && !createRole.MatchString(code) || verb == "DO" && d.routines.mayCommit(p.body()) {
+	if changes == nil && !createRole.MatchString(code) || verb == "DO" && d.routinesAfter("").mayCommit(p.body()) {
 		return text
 	}
 	if changes == nil || d.server.isTemporary {

@@ -2,8 +2,10 @@ package postgres
 
 import (
 	"database/sql"
+	"maps"
 	"regexp"
 	"slices"
+	"strings"
 )
 
 // This file decides whether a request outside a transaction can be held before its commit.
@@ -16,6 +18,10 @@ var (
 	endsTx   = regexp.MustCompile(`(?i)\b(?:COMMIT|ROLLBACK)\b`)
 	onCommit = regexp.MustCompile(`(?i)\bON COMMIT\b`)
 	modifies = regexp.MustCompile(`(?i)\b(?:INSERT|UPDATE|DELETE|MERGE)\b`)
+
+	mayDefine  = regexp.MustCompile(`(?i)\b(?:FUNCTION|PROCEDURE)\b`)
+	definition = regexp.MustCompile(`(?i)^CREATE (?:OR REPLACE )?(FUNCTION|PROCEDURE) (?:` + identifier + `\.)?(` + identifier + `)`)
+	onlyReads  = regexp.MustCompile(`(?i)\b(?:IMMUTABLE|STABLE)\b`)
 )
 
 // readRoutines leaves out what is written in C, such as the generators of UUIDs.
@@ -45,6 +51,30 @@ func readRoutines(db *sql.DB) (routines, error) {
 		}
 	}
 	return r, rows.Err()
+}
+
+// with returns r and the routines that sql defines, as a program does that migrates its own database. It does not change r.
+func (r routines) with(sql string) routines {
+	if !mayDefine.MatchString(sql) {
+		return r
+	}
+	all := routines{}
+	maps.Copy(all, r)
+	for _, p := range split(sql) {
+		if m := definition.FindStringSubmatch(p.code); m != nil && !onlyReads.MatchString(p.code) {
+			name := nameOf(m[2])
+			all[name] = all[name] || strings.EqualFold(m[1], "PROCEDURE") && all.mayCommit(p.body())
+		}
+	}
+	return all
+}
+
+// routinesAfter returns the routines that d has once it has run sql.
+func (d *database) routinesAfter(sql string) routines {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.routines = d.routines.with(sql)
+	return d.routines
 }
 
 // calls reports whether code calls any of r, and whether one of those may end a transaction.

@@ -12,7 +12,7 @@ type part struct{ text, code string }
 
 func (p part) verb() string { return strings.ToUpper(firstWord.FindString(p.code)) }
 
-// body returns the code of a DO statement, with that of its block.
+// body returns the code of a DO statement or a definition, with that of its block.
 func (p part) body() string {
 	if dollarQuote.MatchString(p.text) {
 		return codeOf(p.text)

@@ -217,8 +217,8 @@ func (s *session) send(request []byte, sql string) error {
 	s.mu.Lock()
 	isAlone := len(s.pending) == 0 && !s.isInTx.Load()
 	s.mu.Unlock()
-	statement := parseStatement(sql, code)
-	statement.Session, statement.CommitsItself = s, isAlone && s.proxy.routines.canHold(sql)
+	statement, known := parseStatement(sql, code), s.proxy.routinesAfter(sql)
+	statement.Session, statement.CommitsItself = s, isAlone && known.canHold(sql)
 	statement.IsBesideTx = isAlone && s.proxy.has(func(other *session) bool { return other.proxy == s.proxy && other.isInTx.Load() })
 	verdict, after := s.proxy.gate.Before(statement)
 	switch {

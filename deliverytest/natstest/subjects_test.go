@@ -1,0 +1,51 @@
+package natstest
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/nats-io/nats.go"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+)
+
+// A recorder is a gate that lets each step pass, and passes on its message.
+type recorder chan step.Message
+
+func (r recorder) Before(s step.Step) (step.Verdict, step.After) {
+	r <- s.Message
+	return step.Pass, step.Unchanged
+}
+func (recorder) Note(string)   {}
+func (recorder) Refuse(string) {}
+
+func must[T any](v T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return v
+}
+
+func TestSubjects(t *testing.T) {
+	s, messages := must(open()), make(recorder, 10)
+	defer s.Close()
+	l := must(step.Listen(s, messages))
+	defer l.Close()
+	conn := must(nats.Connect(l.Addr(), nats.CustomInboxPrefix("_shop"), nats.Timeout(patience)))
+	defer conn.Close()
+	js := must(conn.JetStream(nats.MaxWait(patience)))
+	must(js.AddStream(&nats.StreamConfig{Name: "S", Subjects: []string{"s.>"}}))
+	for _, subject := range []string{"s.fed", "s.unfed", "s.own", "s.retry"} {
+		must(js.SubscribeSync(subject))
+	}
+	must(conn.SubscribeSync("plain.*"))
+	must(js.PublishMsg(&nats.Msg{Subject: "s.own", Header: nats.Header{"outbox-id": {"1"}, "tenant": {"a"}}}, nats.ExpectStream("S")))
+	if m := <-messages; fmt.Sprint(m.ID, m.Headers, m.IsDeduplicated) != "1map[tenant:a] false" {
+		t.Errorf("the message is %+v", m)
+	}
+	c := l.Client.(*client)
+	if missing := must(c.send(Message{Subject: "s.fed"})); missing != "" || !slices.Equal(c.Unfed(), []string{"plain.*", "s.unfed"}) {
+		t.Errorf("the unfed subjects are %q; %s", c.Unfed(), missing)
+	}
+}
