@@ -1,7 +1,6 @@
 package delivery
 
 import (
-	"context"
 	"database/sql"
 	"os"
 	"os/exec"
@@ -16,105 +15,104 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/rabbitmqtest"
 )
 
-// This file tests that the proxies agree with the real brokers, with the program in wallets.
+// This file tests what the library assumes about the brokers, with the program in wallets.
+
+func serverCases() []testCase {
+	return slices.Concat(postgresCases(), roleCases(), brokerCases(), []testCase{storesTransactionID})
+}
+
+// unlessLong lets a right twin meet only the fault that shows its flaw, unless isLong is set.
+func unlessLong(only string) string {
+	if isLong {
+		return ""
+	}
+	return only
+}
 
 const walletsVariable = "DELIVERY_WALLETS"
-
-// wallets returns a case of that program. Without isLong, a right one too meets only the fault that shows the flaw of its twin.
-func wallets(name, only, fails string) testCase {
-	if isLong && fails == "" {
-		only = ""
-	}
-	return testCase{name: name, only: only, fails: fails, test: func(t *testing.T) {
-		s := deliverytest.Service[string]{
-			Setup: func(db *sql.DB, _ string) error {
-				_, err := db.Exec("CREATE TABLE inbox (id text PRIMARY KEY); CREATE TABLE wallets (id int PRIMARY KEY, cents int); INSERT INTO wallets VALUES (1, 0)")
-				return err
-			},
-			Start: func(p *deliverytest.Process) (deliverytest.Handler[string], error) {
-				address, handle := walletsBroker(p, strings.Fields(name)[0])
-				env := []string{"CASE=" + name, "DATABASE=" + p.URL(), "BROKER=" + address}
-				return handle, p.Run(deliverytest.Program{Path: os.Getenv(walletsVariable), Env: env})
-			},
-		}
-		switch {
-		case strings.Contains(name, "sequence"):
-			s.Ignore = []string{"inbox"}
-		case strings.Contains(name, "watermill"):
-			s = s.Accept("copies of receipts", "they have the same ID")
-		case strings.Contains(name, "transient"):
-			s = s.Accept("copies of amq.topic:receipt.sent", "they have the same ID")
-		}
-		s.Messages(t, "c1", "c2")
-	}}
-}
-
-func walletsBroker(p *deliverytest.Process, broker string) (string, deliverytest.Handler[string]) {
-	switch broker {
-	case "amqp":
-		send := rabbitmqtest.Sender(p)
-		return rabbitmqtest.URL(p), func(ctx context.Context, id string) error {
-			return send(ctx, rabbitmqtest.Message{Key: "credits", Type: "credit", CorrelationID: "order", ReplyTo: "answers", ContentType: "text/plain", Body: id})
-		}
-	case "nats":
-		send := natstest.Sender(p)
-		return natstest.URL(p), func(ctx context.Context, id string) error {
-			return send(ctx, natstest.Message{Subject: "credits", Headers: map[string]string{"Nats-Msg-Id": id}, Body: id})
-		}
-	}
-	send := kafkatest.Sender(p)
-	return kafkatest.Addr(p, "receipts"), func(ctx context.Context, id string) error {
-		return send(ctx, kafkatest.Message{Topic: "credits", Key: "ann", Body: id})
-	}
-}
-
-func brokerFlaws() []testCase {
-	return []testCase{
-		wallets("amqp expiry drops", firstMessage+"^outage", "wallets.cents is"),
-		wallets("amqp transient mixed", firstMessage+"^broker_restart", "receipt.sent never gets"),
-		wallets("amqp direct-reply", "", "direct reply-to is not supported"),
-		wallets("kafka watermill new-id", duplicate, "the topic receipts gets"),
-		wallets("nats window short", firstMessage+"^crash_at_acknowledgement", "receipts gets a second copy"),
-		wallets("nats bucket once", firstMessage+"^failure_at_publish", `\$KV.paid lacks`),
-		wallets("nats interest", firstMessage+"^no_queue", "receipts never gets"),
-		wallets("nats sequence consumer", duplicate, "wallets.cents is"),
-	}
-}
-
-func brokerTwins() []testCase {
-	return []testCase{
-		wallets("amqp transient quorum", firstMessage+"^(broker_restart|duplicate$)", ""),
-		wallets("nats memory inbox-prefix", firstMessage+"^(broker_restart|duplicate$)", ""),
-		wallets("nats sequence stream", "^message(_1|s_1_and_2)$/^(duplicate$|race)", ""),
-		wallets("nats bucket shared", "messages_1_and_2/^race_at_publish", ""),
-	}
-}
-
-// longBrokerTwins run only with isLong.
-func longBrokerTwins() (cases []testCase) {
-	for _, name := range []string{
-		"kafka two-readers", "kafka watermill same-id", "amqp expiry waits", "nats window long", "nats bucket always", "nats interest declared",
-	} {
-		cases = append(cases, wallets(name, "", ""))
-	}
-	return cases
-}
-
-// serverCases holds those of this file and of postgres_test.go.
-func serverCases() []testCase {
-	return slices.Concat(brokerFlaws(), brokerTwins(), longBrokerTwins(), postgresCases(), roleCases())
-}
 
 func TestBrokers(t *testing.T) {
 	t.Parallel()
 	_, postgres := server(t)
-	path := filepath.Join(scratch, "wallets")
+	path := filepath.Join(t.TempDir(), "wallets")
 	if out, err := exec.Command("go", "build", "-o", path, "./wallets").CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
-	cases := slices.Concat(brokerFlaws(), brokerTwins())
-	if isLong {
-		cases = append(longBrokerTwins(), cases...)
+	runCases(t, brokerCases(), true, postgres, rabbit(t), walletsVariable+"="+path)
+}
+
+func brokerCases() []testCase {
+	const (
+		// A right twin has no step that can be lost, so each of these also selects a run that it has.
+		restart = firstMessage + "^(broker_restart|failure_at_publish)"
+		noQueue = firstMessage + "^(no_queue|failure_at_publish)"
+
+		outage   = firstMessage + "^outage_at_BEGIN"
+		lateEnd  = firstMessage + "^crash_at_acknowledgement"
+		lostPut  = firstMessage + "^crash_at_publish"
+		lost     = "receipts never gets"
+		repeated = "receipts gets"
+	)
+	var cases []testCase
+	for _, c := range []struct{ right, wrong, only, harm string }{
+		{"nats long-window", "nats short-window", lateEnd, repeated},
+		{"nats bucket", "nats bucket-if-new", lostPut, `\$KV.paid`},
+		{"nats set-by-revision", "nats set", "messages_1_and_2/^race_at_publish", `\$KV.paid`},
+		{"nats stream-sequence", "nats consumer-sequence", "^message(_1|s_1_and_2)$/^(duplicate$|race_at_COMMIT)", "wallets.cents is 200"},
+		{"nats interest", "nats no-interest", noQueue, lost},
+		{"nats memory-replicas", "nats memory", restart, lost},
+		{"nats inbox-prefix", "", duplicate, ""},
+		{"amqp retries", "amqp retries-twice", outage, "wallets.cents is 0"},
+		{"amqp quorum", "amqp classic", restart, lost},
+		{"amqp same-id", "amqp new-id", duplicate, repeated},
+		{"", "amqp direct-reply", duplicate, "direct reply-to is not supported"},
+		{"kafka same-id", "kafka new-id", duplicate, repeated},
+		{"kafka two-readers", "", outage, ""},
+	} {
+		if c.right != "" {
+			cases = append(cases, testCase{name: "wallets " + c.right, only: unlessLong(c.only), test: wallets(c.right)})
+		}
+		if c.wrong != "" {
+			cases = append(cases, testCase{name: "wallets " + c.wrong, only: c.only, fails: c.harm, test: wallets(c.wrong)})
+		}
 	}
-	runCases(t, cases, isLong, postgres, rabbit(t), walletsVariable+"="+path)
+	return cases
+}
+
+// wallets returns the test for a description of the form "BROKER VARIANT".
+func wallets(description string) func(*testing.T) {
+	broker, variant, _ := strings.Cut(description, " ")
+	return func(t *testing.T) {
+		switch broker {
+		case "nats":
+			credit := func(id string) natstest.Message {
+				return natstest.Message{Subject: "credits", Headers: map[string]string{"Nats-Msg-Id": id}, Body: id}
+			}
+			testWallets(t, broker, variant, natstest.URL, natstest.Sender, credit("c1"), credit("c2"))
+		case "amqp":
+			testWallets(t, broker, variant, rabbitmqtest.URL, rabbitmqtest.Sender, rabbitmqtest.Message{Key: "credits", Body: "c1"})
+		case "kafka":
+			addr := func(p *deliverytest.Process) string { return kafkatest.Addr(p, "credits", "receipts") }
+			testWallets(t, broker, variant, addr, kafkatest.Sender, kafkatest.Message{Topic: "credits", Body: "c1"})
+		}
+	}
+}
+
+func testWallets[M any](t *testing.T, broker, variant string, address func(*deliverytest.Process) string, sender func(*deliverytest.Process) deliverytest.Handler[M], messages ...M) {
+	s := deliverytest.Service[M]{
+		Setup: func(db *sql.DB, _ string) error {
+			_, err := db.Exec(`CREATE TABLE inbox (id text PRIMARY KEY); CREATE TABLE wallets (cents int); INSERT INTO wallets VALUES (0)`)
+			return err
+		},
+		Start: func(p *deliverytest.Process) (deliverytest.Handler[M], error) {
+			return sender(p), p.Run(deliverytest.Program{Path: os.Getenv(walletsVariable), Args: []string{broker, variant, address(p), p.URL()}})
+		},
+	}
+	if slices.Contains([]string{"quorum", "classic", "same-id", "new-id"}, variant) {
+		s = s.Accept("copies of receipts", "they have the same ID")
+	}
+	if strings.HasSuffix(variant, "-sequence") { // the numbers depend on the order
+		s.Ignore = []string{"inbox"}
+	}
+	s.Messages(t, messages...)
 }

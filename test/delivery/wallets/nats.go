@@ -1,6 +1,8 @@
 package main
 
 import (
+	"encoding/json"
+	"errors"
 	"fmt"
 	"time"
 
@@ -44,6 +46,9 @@ func afterCredit(js nats.JetStreamContext) func(key string, isNew bool) error {
 			}
 			return err
 		}
+	case "set", "set-by-revision":
+		paid := must(js.CreateKeyValue(&nats.KeyValueConfig{Bucket: "paid"}))
+		return func(key string, _ bool) error { return addToSet(paid, key) }
 	case "long-window":
 	case "short-window": // the default of two minutes ends before AckWait
 		out.Duplicates = 0
@@ -63,4 +68,21 @@ func afterCredit(js nats.JetStreamContext) func(key string, isNew bool) error {
 		_, err := js.Publish("receipts", []byte(key), nats.MsgId(key))
 		return err
 	}
+}
+
+// addToSet reads and writes one value, which all replicas share.
+func addToSet(bucket nats.KeyValue, key string) error {
+	set, revision := map[string]bool{key: true}, uint64(0)
+	entry, err := bucket.Get("all")
+	if err == nil {
+		revision, err = entry.Revision(), json.Unmarshal(entry.Value(), &set)
+	}
+	switch {
+	case err != nil && !errors.Is(err, nats.ErrKeyNotFound):
+	case variant == "set":
+		_, err = bucket.Put("all", must(json.Marshal(set)))
+	default:
+		_, err = bucket.Update("all", must(json.Marshal(set)), revision)
+	}
+	return err
 }
