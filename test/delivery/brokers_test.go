@@ -38,8 +38,12 @@ func TestBrokers(t *testing.T) {
 	if out, err := exec.Command("go", "build", "-o", path, "./wallets").CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
-	runCases(t, brokerCases(), true, postgres, rabbit(t), walletsVariable+"="+path)
+	cases := slices.DeleteFunc(brokerCases(), func(c testCase) bool { return !isLong && c.fails == "" && !slices.Contains(sampleTwins, c.name) })
+	runCases(t, cases, isLong, postgres, rabbit(t), walletsVariable+"="+path)
 }
+
+// sampleTwins names the right programs that run without isLong, since no flaw shows what they need from a proxy.
+var sampleTwins = []string{"wallets nats stream-sequence", "wallets nats memory-replicas", "wallets nats inbox-prefix", "wallets amqp quorum"}
 
 func brokerCases() []testCase {
 	const (
@@ -47,7 +51,7 @@ func brokerCases() []testCase {
 		restart = firstMessage + "^(broker_restart|failure_at_publish)"
 		noQueue = firstMessage + "^(no_queue|failure_at_publish)"
 
-		outage   = firstMessage + "^outage_at_BEGIN"
+		outage   = firstMessage + "^outage_at_INSERT"
 		lateEnd  = firstMessage + "^crash_at_acknowledgement"
 		lostPut  = firstMessage + "^crash_at_publish"
 		lost     = "receipts never gets"
@@ -101,7 +105,7 @@ func wallets(description string) func(*testing.T) {
 func testWallets[M any](t *testing.T, broker, variant string, address func(*deliverytest.Process) string, sender func(*deliverytest.Process) deliverytest.Handler[M], messages ...M) {
 	s := deliverytest.Service[M]{
 		Setup: func(db *sql.DB, _ string) error {
-			_, err := db.Exec(`CREATE TABLE inbox (id text PRIMARY KEY); CREATE TABLE wallets (cents int); INSERT INTO wallets VALUES (0)`)
+			_, err := db.Exec(`CREATE TABLE inbox (id text PRIMARY KEY); CREATE TABLE wallets (id int PRIMARY KEY, cents int); INSERT INTO wallets VALUES (1, 0)`)
 			return err
 		},
 		Start: func(p *deliverytest.Process) (deliverytest.Handler[M], error) {
