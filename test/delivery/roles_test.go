@@ -62,6 +62,9 @@ func TestRoles(t *testing.T) {
 			{migration: `DO $$ BEGIN IF NOT EXISTS (SELECT FROM pg_roles WHERE rolname = 'NEW') THEN CREATE ROLE NEW; END IF; END $$; GRANT SELECT ON inbox TO NEW`},
 			{migration: `DO $$ BEGIN CREATE USER "NEW-2"; EXCEPTION WHEN duplicate_object THEN NULL; END $$`},
 			{migration: `DROP ROLE OWN; CREATE ROLE OWN LOGIN; ALTER ROLE CURRENT_USER SET statement_timeout = '10min'`},
+			{migration: `DO $$ BEGIN DROP ROLE OWN; EXECUTE format('ALTER ROLE %I SET work_mem = 999', current_user); END $$`},
+			{migration: `CREATE ROLE NEW; DO $$ BEGIN EXECUTE format('ALTER ROLE %I NOLOGIN', 'NEW'); END $$`},
+			{"DO $$ BEGIN EXECUTE format('DROP ROLE %I', 'OWN'); END $$", "a role that the tests have not created may not be changed"},
 			{"ALTER ROLE OWN LOGIN", "a role that the tests have not created may not be changed"},
 			{"GRANT OWN TO CURRENT_USER", "a role that the tests have not created may not be changed"},
 		} {

@@ -32,10 +32,13 @@ var (
 	createRole = regexp.MustCompile(`(?i)\bCREATE\s+` + role)
 	// dropRole also matches what would remove the comment.
 	dropRole    = regexp.MustCompile(`(?i)^(?:DROP|COMMENT ON) ` + role)
-	dropInBlock = regexp.MustCompile(`(?i)\bDROP\s+` + role + `(?:IF\s+EXISTS\s+)?` + roleList + `\s*;`)
+	dropInBlock = regexp.MustCompile(`(?i)((?:;|--.*\n|\b(?:BEGIN|THEN|ELSE|LOOP)\b)\s*)DROP\s+` + role + `(?:IF\s+EXISTS\s+)?` + roleList)
 	setForRole  = regexp.MustCompile(`(?i)\b(ALTER\s+` + role + `(?:%I|` + identifier + `))(\s+(?:RE)?SET\b)`)
 	alterRole   = regexp.MustCompile(`(?i)\bALTER ` + role + `(` + identifier + `)(?: IN DATABASE (%I|` + identifier + `))?`)
-	grantRole   = regexp.MustCompile(`(?i)\b(?:GRANT|REVOKE(?: \w+ OPTION FOR)?) (` + roleList + `) (?:TO|FROM) (` + roleList + `)`)
+	// executed matches a change in a string that a block executes, unless it is a static one of ALTER.
+	executed  = regexp.MustCompile(`(?i)'\s*(?:DROP ` + role + `|ALTER ` + role + `(?:%[Is]|'))( IN DATABASE)?`)
+	ownRole   = regexp.MustCompile(`(?i)\b(?:CURRENT_USER|CURRENT_ROLE|SESSION_USER)\b`)
+	grantRole = regexp.MustCompile(`(?i)\b(?:GRANT|REVOKE(?: \w+ OPTION FOR)?) (` + roleList + `) (?:TO|FROM) (` + roleList + `)`)
 )
 
 // confineRoles returns sql with other statements in place of those that create or change roles.
@@ -61,7 +64,7 @@ func (d *database) confine(p part) string {
 	case dropRole.MatchString(p.code):
 		return "DO 'BEGIN END'"
 	case verb == "DO":
-		text = dropInBlock.ReplaceAllString(text, "NULL;")
+		text = dropInBlock.ReplaceAllString(text, "${1}NULL")
 	case verb != "CREATE" && verb != "ALTER" && verb != "GRANT" && verb != "REVOKE":
 		return text
 	}
@@ -87,6 +90,11 @@ func (d *database) foreignChanges(code string) (conditions []string) {
 	for _, m := range alterRole.FindAllStringSubmatch(code, -1) {
 		if m[2] == "" || m[2] != "%I" && nameOf(m[2]) != d.name {
 			conditions = append(conditions, hasForeign(m[1]))
+		}
+	}
+	for _, m := range executed.FindAllStringSubmatch(code, -1) { // it may be about any role that the block names
+		if m[1] == "" {
+			conditions = append(conditions, "EXISTS (SELECT FROM pg_roles WHERE "+isNamed+" AND NOT "+isTestRole+")", fmt.Sprint(ownRole.MatchString(code)))
 		}
 	}
 	for _, m := range grantRole.FindAllStringSubmatch(code, -1) { // a membership ends with either role
