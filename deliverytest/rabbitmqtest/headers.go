@@ -32,7 +32,9 @@ func (h header) readable() []step.Header {
 
 // sorted returns t in an order that does not depend on that of a client's map.
 func (t table) sorted() table {
-	return slices.SortedStableFunc(slices.Values(t), func(a, b entry) int { return strings.Compare(a.name, b.name) })
+	t = slices.Clone(t)
+	slices.SortStableFunc(t, func(a, b entry) int { return strings.Compare(a.name, b.name) })
+	return t
 }
 
 func (e entry) number() uint64 { return (&decoder{rest: e.value}).number(len(e.value)) }

@@ -22,7 +22,10 @@ func TestSplit(t *testing.T) {
 }
 
 func TestCanHold(t *testing.T) {
-	known := routines{"book": false, "Pay": false, "in_batches": true}
+	known := routines{"book": false, "Pay": false, "in_batches": true}.with(`
+		CREATE FUNCTION app.later() RETURNS void AS $$ DELETE FROM t $$ LANGUAGE sql;
+		CREATE FUNCTION total() RETURNS int STABLE AS $$ SELECT 1 $$ LANGUAGE sql;
+		CREATE OR REPLACE PROCEDURE nightly() AS $$ BEGIN CALL in_batches(); END $$ LANGUAGE plpgsql`)
 	for sql, want := range map[string]bool{
 		"UPDATE t SET a = 1;":                         true,
 		"SELECT a FROM t\n; INSERT INTO t VALUES (1)": true,
@@ -31,7 +34,10 @@ func TestCanHold(t *testing.T) {
 		`CALL "Pay"($1)`:                              true,
 		"DO $$ BEGIN DELETE FROM t; END $$":           true,
 		"WITH d AS (DELETE FROM t) SELECT 1":          true,
+		"SELECT later()":                              true,
 
+		"SELECT total()": false,
+		"CALL nightly()": false,
 		"SELECT count(*), 'book()' FROM t; SELECT now()": false,
 		"WITH a AS (SELECT 1) SELECT * FROM a":           false,
 		"CALL in_batches()":                              false,
