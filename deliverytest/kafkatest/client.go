@@ -11,13 +11,15 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/broker"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
 )
+
+var _ step.Consumer = (*client)(nil)
 
 // A client is what one process has done on a server.
 type client struct {
 	*server
-	gate broker.Gate
+	gate step.Gate
 	addr *net.TCPAddr
 
 	// The fields below are guarded by server.mu.
@@ -27,13 +29,21 @@ type client struct {
 	members map[member]bool
 }
 
-// A member is a consumer in a group.
-type member struct{ group, id string }
+// A member is a consumer in a group. A static one is known by its instance.
+type member struct{ group, id, instance string }
 
 func (c *client) IsSubscribed() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return len(c.fetched) > 0
+}
+
+var _ step.Subscriber = (*client)(nil)
+
+func (c *client) Unfed() []string {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(c.fetched)), func(topic string) bool { return c.ends[topic] > 0 || step.IsForFailures(topic) })
 }
 
 // send produces m if the process reads its topic. A consumer without a group may otherwise start after it.
@@ -102,6 +112,9 @@ func (c *client) Leave() {
 	for m := range members {
 		request := kmsg.NewPtrLeaveGroupRequest()
 		request.Group, request.Members = m.group, []kmsg.LeaveGroupRequestMember{{MemberID: m.id}}
+		if m.instance != "" {
+			request.Members[0].InstanceID = &m.instance
+		}
 		request.RequestWith(ctx, c.admin) // it may have left by itself
 	}
 }

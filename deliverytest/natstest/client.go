@@ -6,19 +6,24 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
+	"sync"
 
 	natsd "github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go"
-	"github.com/nats-io/nats.go/jetstream"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/broker"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
 )
+
+var _ step.Consumer = (*client)(nil)
 
 // A client is what one process has done on a server.
 type client struct {
 	*server
-	gate broker.Gate
+	gate step.Gate
+	// joining sets host and cluster, before the process has the address.
+	joining sync.Once
+	host    step.Host
+	cluster *cluster
 
 	// The fields below are guarded by server.mu.
 
@@ -41,12 +46,10 @@ type subscription struct {
 	id   string
 }
 
-func isInbox(subject string) bool { return strings.HasPrefix(subject, nats.InboxPrefix) }
-
 func (c *client) IsSubscribed() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	isOwn := func(subject string) bool { return !isInbox(subject) }
+	isOwn := func(filter string) bool { return !isForAnswers(filter) }
 	return len(c.consumers()) > 0 || slices.ContainsFunc(slices.Collect(maps.Values(c.subscriptions)), isOwn)
 }
 
@@ -73,9 +76,19 @@ type reader struct {
 	stored []string
 }
 
+// filters returns the subjects that r asks for.
+func (r reader) filters() []string {
+	switch {
+	case r.Config.FilterSubject != "":
+		return []string{r.Config.FilterSubject}
+	case len(r.Config.FilterSubjects) > 0:
+		return r.Config.FilterSubjects
+	}
+	return r.stored
+}
+
 func (r reader) takes(subject string) bool {
-	filters := slices.DeleteFunc(append([]string{r.Config.FilterSubject}, r.Config.FilterSubjects...), func(f string) bool { return f == "" })
-	return matches(subject, r.stored...) && (len(filters) == 0 || matches(subject, filters...))
+	return matches(subject, r.stored...) && matches(subject, r.filters()...)
 }
 
 func (c *client) readers() (readers []reader, err error) {
@@ -114,10 +127,7 @@ func (c *client) send(m Message) (missing string, err error) {
 	if !slices.ContainsFunc(readers, func(r reader) bool { return r.takes(m.Subject) }) {
 		return c.sendDirectly(message)
 	}
-	if id := message.Header.Get(jetstream.MsgIDHeader); id != "" {
-		message.Header.Del(jetstream.MsgIDHeader)
-		message.Header.Set(hiddenID, id)
-	}
+	c.hideID(message, readers)
 	stored, err := c.js.PublishMsg(context.Background(), message)
 	if err != nil {
 		return "", fmt.Errorf("publishing to %s: %w", m.Subject, err)
@@ -142,10 +152,6 @@ func (c *client) sendDirectly(m *nats.Msg) (missing string, err error) {
 	}
 	return "", errors.Join(c.admin.PublishMsg(m), c.admin.FlushTimeout(patience))
 }
-
-// hiddenID stands for the header Nats-Msg-Id on the server, and has the same length. A stream would drop
-// a duplicate with that header, but not a redelivery, which is what the test's duplicates stand for.
-const hiddenID = "Test-Msg-Id"
 
 func (c *client) Unsettled() (string, error) {
 	readers, err := c.readers()
@@ -178,6 +184,7 @@ func (c *client) Expire() {
 	c.held = map[string]bool{}
 	c.mu.Unlock()
 	for subject := range held {
+		c.skip(c.ackWait(subject))
 		c.admin.Publish(subject, []byte("-NAK")) // Unsettled shows if that fails
 	}
 }

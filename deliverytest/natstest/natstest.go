@@ -12,7 +12,9 @@
 // Each run has an empty server of its own, in the process of the test. It accepts any
 // credentials. If another service owns a stream, create that in Start, with a client of [URL].
 //
-// In results, a message has its subject as the topic, its body, and the header Nats-Msg-Id as its ID.
+// In results, a message has its subject as the topic, its headers and its body.
+// Its ID is the header Nats-Msg-Id, or else one that is named like id, message-id or event_id.
+// A write to a key-value bucket is a step, and each bucket is compared as a state with the name $KV.BUCKET.
 // TLS is not supported.
 package natstest
 
@@ -20,19 +22,20 @@ import (
 	"context"
 
 	"github.com/deliverylint/deliverylint/deliverytest"
-	"github.com/deliverylint/deliverylint/deliverytest/internal/broker"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
 )
 
-var kind = &broker.Kind{Name: "NATS", Open: open}
+var product = &step.Product{Name: "NATS", Open: open}
 
 // URL returns the address of the server for p, in the form nats://127.0.0.1:PORT. Call it in Start.
 func URL(p *deliverytest.Process) string {
-	_, addr := broker.HostOf(p).Attach(kind)
+	_, addr := attach(p)
 	return "nats://" + addr
 }
 
 // A Message is one that the test sends. Body may hold any bytes.
 // A duplicate stands for a redelivery, and so arrives even if it has the header Nats-Msg-Id.
+// It then has the sequence number of the first.
 type Message struct {
 	Subject string
 	Headers map[string]string `json:",omitempty"`
@@ -42,9 +45,9 @@ type Message struct {
 // Sender returns the handler for a program that consumes from NATS. Call it in Start.
 // The handler waits until the program has subscribed to the subject, and then publishes the message.
 func Sender(p *deliverytest.Process) deliverytest.Handler[Message] {
-	host := broker.HostOf(p)
-	c, _ := host.Attach(kind)
+	host := step.HostOf(p)
+	c, _ := attach(p)
 	return func(ctx context.Context, m Message) error {
-		return host.Send(broker.Delivery{Try: func() (string, error) { return c.(*client).send(m) }})
+		return host.Send(step.Delivery{Topic: m.Subject, Try: func() (string, error) { return c.send(m) }})
 	}
 }

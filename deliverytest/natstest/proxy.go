@@ -2,25 +2,21 @@ package natstest
 
 import (
 	"bufio"
-	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 	"net"
-	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 	"sync"
 	"time"
 
 	natsd "github.com/nats-io/nats-server/v2/server"
-	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/broker"
-	"github.com/deliverylint/deliverylint/deliverytest/internal/postgres"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
 )
 
 // This file carries a connection to the server.
@@ -29,10 +25,12 @@ import (
 type connection struct {
 	*client
 	conn, upstream net.Conn
+	// toBuckets leads to the server with the buckets, if that is another.
+	toBuckets net.Conn
 
 	awaitedMu sync.Mutex
 	// awaited holds the publishes that a stream has yet to answer, by the subject for that answer.
-	awaited map[string]func(broker.Outcome)
+	awaited map[string]step.After
 }
 
 // An operation is a line of the protocol, with the message that follows some.
@@ -81,7 +79,12 @@ func (c *client) Serve(_ context.Context, conn net.Conn) {
 	if err != nil {
 		return
 	}
-	x := &connection{client: c, conn: conn, upstream: upstream, awaited: map[string]func(broker.Outcome){}}
+	x := &connection{client: c, conn: conn, upstream: upstream, awaited: map[string]step.After{}}
+	disconnect, err := x.connectToBuckets()
+	if err != nil {
+		upstream.Close()
+		return
+	}
 	ended := make(chan struct{})
 	go func() {
 		defer close(ended)
@@ -99,8 +102,9 @@ func (c *client) Serve(_ context.Context, conn net.Conn) {
 	conn.Close()
 	<-ended
 	upstream.Close()
-	for _, done := range x.awaited {
-		done(broker.Dropped)
+	disconnect()
+	for _, after := range x.awaited {
+		after(step.Answer{})
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -122,29 +126,30 @@ const (
 	pullPrefix = "$JS.API.CONSUMER.MSG.NEXT."
 )
 
-// replicas matches the number of replicas in the configuration of a stream or a consumer, if one server is too few.
-var replicas = regexp.MustCompile(`("num_replicas": ?)[2-9]`)
-
 func (x *connection) carryRequests() {
 	for from := bufio.NewReader(x.conn); ; {
 		o, err := readOperation(from)
+		if x.mirror(o); o.verb == "PUB" && len(o.args) > 1 {
+			x.noteInbox(o.args[1])
+		}
 		switch {
 		case err != nil:
 			return
 		case o.verb == "SUB" && len(o.args) > 1, o.verb == "UNSUB" && len(o.args) == 1:
 			err = x.subscribe(o)
-		case o.verb != "PUB", isInbox(o.args[0]):
+		case o.verb != "PUB", x.isInbox(o.args[0]):
 			err = x.forward(o)
 		case strings.HasPrefix(o.args[0], ackPrefix):
 			err = x.acknowledge(o)
-		case strings.HasPrefix(o.args[0], "$"):
+		case strings.HasPrefix(o.args[0], "$") && bucketOf(o.args[0]) == "":
 			if names, isPull := strings.CutPrefix(o.args[0], pullPrefix); isPull {
 				stream, name, _ := strings.Cut(names, ".")
 				x.mu.Lock()
 				x.pulls[consumer{stream, name}] = true
 				x.mu.Unlock()
 			} else if strings.HasPrefix(o.args[0], "$JS.API.") {
-				copy(o.body, replicas.ReplaceAll(o.body, []byte("${1}1")))
+				s, _ := x.serverFor(o.args[0])
+				s.lowerReplicas(o)
 			}
 			err = x.forward(o)
 		default:
@@ -157,7 +162,11 @@ func (x *connection) carryRequests() {
 }
 
 func (x *connection) forward(o operation) error {
-	_, err := x.upstream.Write(o.raw)
+	to := x.upstream
+	if o.verb == "PUB" {
+		_, to = x.serverFor(o.args[0])
+	}
+	_, err := to.Write(o.raw)
 	return err
 }
 
@@ -180,21 +189,30 @@ func (x *connection) subscribe(o operation) error {
 }
 
 func (x *connection) acknowledge(o operation) error {
-	switch word, _, _ := strings.Cut(string(o.body), " "); word {
+	x.mu.Lock()
+	if real := x.receipts[o.args[0]]; real != "" {
+		o = o.withSubject(o.args[0], real)
+		o.args[0] = real
+	}
+	x.mu.Unlock()
+	switch word, rest, _ := strings.Cut(string(o.body), " "); word {
 	case "+WPI": // it is still at work
 		return x.forward(o)
 	case "-NAK":
 		x.gate.Note("asks for the message again")
 		const delay = `-NAK {"delay":200000000}` // in place of any longer one
-		if len(o.body) > len(word) {
+		if rest != "" {
+			var asked natsd.ConsumerNakOptions
+			json.Unmarshal([]byte(rest), &asked) // any other form counts as no wait
+			x.skip(asked.Delay)
 			o.raw = []byte("PUB " + strings.Join(o.args, " ") + " " + strconv.Itoa(len(delay)) + "\r\n" + delay + "\r\n")
 		}
 	case "+TERM":
-		if !x.gate.Acknowledge("terminates the message", "") {
+		if !step.Acknowledge(x.gate, "terminates the message", "") {
 			return net.ErrClosed
 		}
 	default:
-		if !x.gate.Acknowledge("acknowledges the message", "") {
+		if !step.Acknowledge(x.gate, "acknowledges the message", "") {
 			return net.ErrClosed
 		}
 	}
@@ -202,51 +220,6 @@ func (x *connection) acknowledge(o operation) error {
 	delete(x.held, o.args[0])
 	x.mu.Unlock()
 	return x.forward(o)
-}
-
-func (x *connection) publish(o operation) error {
-	streams, err := x.streams()
-	if err != nil {
-		return err
-	}
-	m, reply := broker.Message{Topic: o.args[0], Body: o.body}, strings.Join(o.args[1:], "")
-	if header, err := nats.DecodeHeadersMsg(o.header); len(o.header) > 0 && err == nil {
-		m.ID = header.Get(jetstream.MsgIDHeader)
-	}
-	i := slices.IndexFunc(streams, func(s natsd.StreamDetail) bool { return matches(m.Topic, s.Config.Subjects...) })
-	risk := broker.NoRisk
-	switch {
-	case reply == "":
-		risk = broker.Unconfirmed
-	case i < 0: // no stream stores it, so the server says that nobody responds, unless it is a request to the service itself
-		x.gate.Note("publishes to " + m.Topic + ", which no stream stores")
-		return x.forward(o)
-	case streams[i].Config.Storage == natsd.MemoryStorage:
-		risk = broker.Transient
-	}
-	m.IsDeduplicated = i >= 0 && m.ID != ""
-	verdict, done := x.gate.Publish(m, risk)
-	switch {
-	case verdict == broker.Pass && reply == "":
-		defer done(broker.Stored)
-		return x.forward(o)
-	case verdict == broker.Pass:
-		x.awaitedMu.Lock()
-		x.awaited[reply] = done
-		x.awaitedMu.Unlock()
-		return x.forward(o)
-	}
-	done(broker.Dropped)
-	switch {
-	case verdict == broker.Cut:
-		return net.ErrClosed
-	case reply == "":
-		return nil
-	case verdict == broker.Fail:
-		return x.admin.Publish(reply, []byte(`{"error":{"code":503,"err_code":10023,"description":"`+postgres.InjectedFailure+`"}}`))
-	}
-	answer, err := json.Marshal(jetstream.PubAck{Stream: streams[i].Name, Sequence: streams[i].State.LastSeq + 1})
-	return errors.Join(err, x.admin.Publish(reply, answer))
 }
 
 // carryAnswers reads until the server closes the connection, even if the client has gone.
@@ -257,31 +230,46 @@ func (x *connection) carryAnswers() {
 			return
 		}
 		if o.verb == "MSG" {
-			x.noteMessage(o)
-			copy(o.header, bytes.Replace(o.header, []byte("\n"+hiddenID+":"), []byte("\n"+jetstream.MsgIDHeader+":"), 1))
+			o = x.deliver(o)
 		}
 		x.conn.Write(o.raw)
 	}
 }
 
-func (x *connection) noteMessage(o operation) {
+// deliver returns what the client gets for a message of the server.
+func (x *connection) deliver(o operation) operation {
+	o.renameHeader(hiddenID, jetstream.MsgIDHeader)
+	switch x.noteMessage(o) {
+	case step.Cut:
+		x.conn.Close()
+	case step.Fail:
+		o.raw = fmt.Appendf(nil, "MSG %s %d\r\n%s\r\n", strings.Join(o.args, " "), len(refusal), refusal)
+	}
+	if reply := o.args[len(o.args)-1]; strings.HasPrefix(reply, ackPrefix) {
+		return o.withSubject(reply, x.shownReceipt(o, reply))
+	}
+	return o
+}
+
+// noteMessage returns the verdict on a message of the server, which may be the answer to a publish.
+func (x *connection) noteMessage(o operation) step.Verdict {
 	subject, reply := o.args[0], strings.Join(o.args[min(2, len(o.args)):], "")
 	x.awaitedMu.Lock()
-	done := x.awaited[subject]
+	after := x.awaited[subject]
 	delete(x.awaited, subject)
 	x.awaitedMu.Unlock()
 	var stored jetstream.PubAck
 	switch {
-	case done != nil && json.Unmarshal(o.body, &stored) == nil && stored.Sequence > 0 && !stored.Duplicate:
-		done(broker.Stored)
-	case done != nil:
-		done(broker.Dropped)
+	case after != nil && json.Unmarshal(o.body, &stored) == nil && stored.Sequence > 0 && !stored.Duplicate:
+		return after(step.Answer{Outcome: step.Stored})
+	case after != nil:
+		return after(step.Answer{})
 	case strings.HasPrefix(reply, ackPrefix):
 		x.gate.Note("is delivered a message to " + subject)
 		x.mu.Lock()
 		x.held[reply] = true
 		x.mu.Unlock()
-	case !isInbox(subject):
+	case !x.isInbox(subject):
 		x.gate.Note("is delivered a message to " + subject)
 		x.mu.Lock()
 		x.undelivered = max(0, x.undelivered-1)
@@ -289,9 +277,11 @@ func (x *connection) noteMessage(o operation) {
 	default: // it may describe a consumer
 		var info natsd.ConsumerInfo
 		if json.Unmarshal(o.body, &info) == nil && info.Stream != "" && info.Config != nil && info.Config.DeliverSubject != "" {
+			x.noteInbox(info.Config.DeliverSubject)
 			x.mu.Lock()
 			x.pushes[consumer{info.Stream, info.Name}] = info.Config.DeliverSubject
 			x.mu.Unlock()
 		}
 	}
+	return step.Pass
 }

@@ -13,7 +13,8 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/broker"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/scratch"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
 )
 
 // patience limits each request of the test itself.
@@ -22,18 +23,30 @@ const patience = time.Minute
 // A server is that of one run. It has no port.
 type server struct {
 	natsd *natsd.Server
-	dir   string
+	dir   *scratch.Dir
 	admin *nats.Conn
 	js    jetstream.JetStream
 
 	mu sync.Mutex
 	// fed holds the subjects that the test has sent to, with the sequence number of the last message in a stream.
 	fed map[string]uint64
+	// published holds the subjects that processes have sent to, and inboxes the stems of those for answers.
+	published, inboxes map[string]bool
+	// replicated holds the streams that have asked for several replicas.
+	replicated map[string]bool
+	// sent holds the test's messages with an ID, and receipts the real subject for each acknowledgement that is shown with another.
+	sent     map[content]bool
+	receipts map[string]string
+	// windows holds how long a stream remembers each ID that it was sent, or 0 if that time counts as over.
+	windows map[streamID]time.Duration
 }
 
-func open() (_ broker.Server, err error) {
-	s := &server{fed: map[string]uint64{}}
-	if s.dir, err = os.MkdirTemp("", "deliverytest-nats-"); err != nil {
+func open() (_ step.Server, err error) {
+	s := &server{
+		fed: map[string]uint64{}, published: map[string]bool{}, inboxes: map[string]bool{}, replicated: map[string]bool{},
+		sent: map[content]bool{}, receipts: map[string]string{}, windows: map[streamID]time.Duration{},
+	}
+	if s.dir, err = scratch.New(os.TempDir(), "nats"); err != nil {
 		return nil, err
 	}
 	defer func() {
@@ -44,7 +57,7 @@ func open() (_ broker.Server, err error) {
 	const anySize = 1 << 50 // a stream may reserve more than this machine has
 	s.natsd, err = natsd.NewServer(&natsd.Options{
 		DontListen: true, NoSigs: true, NoLog: true, PingInterval: time.Hour, // a step that is held also holds the client's answers
-		JetStream: true, StoreDir: s.dir, JetStreamMaxMemory: anySize, JetStreamMaxStore: anySize,
+		JetStream: true, StoreDir: s.dir.Path, JetStreamMaxMemory: anySize, JetStreamMaxStore: anySize,
 	})
 	if err != nil {
 		return nil, err
@@ -59,12 +72,12 @@ func open() (_ broker.Server, err error) {
 	return s, err
 }
 
-func (s *server) Connect(gate broker.Gate, _ *net.TCPAddr) broker.Client {
-	return &client{server: s, gate: gate, pulls: map[consumer]bool{}, pushes: map[consumer]string{}, subscriptions: map[subscription]string{}, held: map[string]bool{}}
+func (s *server) Connect(gate step.Gate, _ *net.TCPAddr) step.Client {
+	return &client{
+		server: s, gate: gate, cluster: newCluster(s),
+		pulls: map[consumer]bool{}, pushes: map[consumer]string{}, subscriptions: map[subscription]string{}, held: map[string]bool{},
+	}
 }
-
-// DeadLetters returns 0. A stream keeps a message that a consumer has given up, but nothing sets it apart.
-func (s *server) DeadLetters() (int, error) { return 0, nil }
 
 func (s *server) Close() error {
 	if s.admin != nil {
@@ -74,7 +87,7 @@ func (s *server) Close() error {
 		s.natsd.Shutdown()
 		s.natsd.WaitForShutdown()
 	}
-	return os.RemoveAll(s.dir)
+	return s.dir.Remove()
 }
 
 // streams returns the state of all streams. It lists no consumers, since the server does that with a data race.
@@ -99,14 +112,4 @@ func (s *server) describe(c consumer) (*natsd.ConsumerInfo, error) {
 	var response natsd.JSApiConsumerInfoResponse
 	err = json.Unmarshal(answer.Data, &response)
 	return response.ConsumerInfo, err
-}
-
-// matches reports whether one of the filters selects a subject.
-func matches(subject string, filters ...string) bool {
-	for _, filter := range filters {
-		if natsd.SubjectMatchesFilter(subject, filter) {
-			return true
-		}
-	}
-	return false
 }

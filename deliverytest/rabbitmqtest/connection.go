@@ -9,8 +9,6 @@ import (
 	"net"
 	"slices"
 	"time"
-
-	"github.com/deliverylint/deliverylint/deliverytest/internal/broker"
 )
 
 // This file carries a connection to the broker, and the broker's frames back.
@@ -47,7 +45,7 @@ type consumer struct {
 	acks  bool
 }
 
-// errRefused ends a connection after [broker.Gate.Refuse].
+// errRefused ends a connection after [step.Gate.Refuse].
 var errRefused = errors.New("refused")
 
 func (x *connection) refuse(what string) error {
@@ -151,7 +149,7 @@ func (x *connection) forget(id uint16) {
 	}
 	clear(ch.unacked)
 	if ch.isClosing = true; ch.publish != nil {
-		ch.publish.answered <- broker.Dropped
+		close(ch.publish.answered)
 		ch.publish = nil
 	}
 }
@@ -164,8 +162,12 @@ func (x *connection) carryAnswers() {
 			return
 		}
 		x.mu.Lock()
+		p := x.channel(f.channel).publish
 		answer, note := x.translate(f)
 		x.mu.Unlock()
+		if p != nil && p.answer != 0 {
+			answer = x.confirm(f.channel, p)
+		}
 		if note != "" {
 			x.gate.Note(note)
 		}
@@ -191,6 +193,7 @@ func (x *connection) translate(f frame) (answer *frame, note string) {
 	case f.kind == headerFrame: // x-death names queues and exchanges
 		if h, err := decodeHeader(f.payload); err == nil {
 			h.headers.mapTexts(x.shown)
+			h.headers.showExpiries(func(name string) bool { return x.queues[name] != nil && !x.queues[name].isConsumed })
 			return replace(h.encode()), ""
 		}
 		fallthrough
@@ -221,6 +224,9 @@ func (x *connection) translate(f frame) (answer *frame, note string) {
 	case basicDeliver:
 		name, tag, isAgain, exchange := d.shortString(), d.number(8), d.octet(), x.shown(d.shortString())
 		x.expect(-1)
+		if q := x.queues[ch.consumers[name].queue]; q != nil {
+			q.hasDelivered = true
+		}
 		if c := ch.consumers[name]; c.acks {
 			ch.unacked[tag] = c.queue
 			x.unacked++
@@ -228,7 +234,7 @@ func (x *connection) translate(f frame) (answer *frame, note string) {
 		note = fmt.Sprintf("is delivered a message from the queue %s", ch.consumers[name].queue)
 		return replace(call(m).shortString(name).longLong(tag).octet(isAgain).shortString(exchange).raw(d.rest)), note
 	case basicReturn, basicAck, basicNack:
-		return ch.confirm(m, f.channel), ""
+		return ch.hear(m, f.channel), ""
 	}
 	return &f, ""
 }

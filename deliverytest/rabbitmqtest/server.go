@@ -13,7 +13,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/broker"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
 )
 
 // This file keeps a run apart from all else on the broker.
@@ -65,10 +65,13 @@ type server struct {
 	mu sync.Mutex
 	// queues holds those of the service, by the names that it knows.
 	queues map[string]*queue
+	topology
 	ledger
 }
 
-func open() (broker.Server, error) {
+var _ step.Parker = (*server)(nil)
+
+func open() (step.Server, error) {
 	address := os.Getenv(variable)
 	if address == "" {
 		return nil, errors.New(variable + " is not set. " + howToStart)
@@ -78,6 +81,7 @@ func open() (broker.Server, error) {
 		return nil, errors.New(variable + " must have the form amqp://USER:PASSWORD@HOST:PORT/VHOST, without TLS")
 	}
 	s := &server{uri: uri, prefix: "deliverytest_" + randomName() + ".", renewed: make(chan struct{}), copies: map[string]bool{}, queues: map[string]*queue{}}
+	s.topology = topology{map[string]string{}, map[binding]bool{}}
 	if s.conn, err = amqp.Dial(address); err != nil {
 		return nil, fmt.Errorf("cannot connect to RabbitMQ at %s: %w", s.address(), err)
 	}
@@ -124,7 +128,7 @@ func (s *server) renew(closed chan *amqp.Error) {
 	}
 }
 
-func (s *server) Connect(gate broker.Gate, _ *net.TCPAddr) broker.Client {
+func (s *server) Connect(gate step.Gate, _ *net.TCPAddr) step.Client {
 	return &client{server: s, gate: gate, consumed: map[string]bool{}}
 }
 

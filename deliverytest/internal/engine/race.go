@@ -1,0 +1,149 @@
+package engine
+
+import (
+	"time"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/fault"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/idle"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/judge"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+)
+
+// This file interleaves two processes, in the same way each time.
+//
+// Only the process whose turn it is makes steps. The first has it up to the step of the fault.
+// From then on, a process keeps the turn until it cannot go on without the other:
+//
+//   - it has returned;
+//   - the database says that it waits for a lock;
+//   - it has repeated a step many times, as one does that polls for a lock.
+//
+// These cases do not depend on how long something takes. A statement that has waited for a lock resumes
+// during the other's turn, so each step first waits until that one is done or waits again.
+//
+// A program may also wait in a way that nothing shows, as for a lock in Redis. So the
+// second one loses its turn if it has got its message, and is then silent for long.
+
+// repetitions is the number of times that a process may make one step in a turn.
+const repetitions = 12
+
+// interleave lets a do first and b second, and returns their refusals. If mayMiss is set,
+// a may end without the step of the fault, and b then follows it.
+func (r *run) interleave(a, b *Process, first, second *work, mayMiss bool) (refusals [2]error, err error) {
+	r.locked(func() { r.rivals = []*Process{a, b} })
+	calls := [2]*call{r.begin(a, first)}
+	for delay := time.Duration(0); r.err() == nil; time.Sleep(delay) {
+		r.mu.Lock()
+		p, rival := r.turn, r.rivalOf(r.turn)
+		works, rivalWorks := p.Phase == idle.Working, rival.Phase == idle.Working
+		isSilent := p.IsStandby && second.hasArrived && time.Since(p.Last) > r.watch.Timeout/2+r.watch.Slack()
+		r.mu.Unlock()
+		delay = min(delay+200*time.Microsecond, 10*time.Millisecond)
+		switch {
+		case p == b && calls[1] == nil:
+			calls[1] = r.begin(b, second)
+		case !works && calls[1] == nil && !mayMiss:
+			return refusals, r.giveUp(judge.Unreached, r.fault.Missed())
+		case !works && calls[1] == nil:
+			r.locked(func() { r.fault.Phase, r.turn = fault.Over, b })
+		case !works && !rivalWorks:
+			return r.endRace(calls)
+		case r.checkTime(calls[0], 2) != nil:
+		case !works:
+			r.handOver(p, "")
+		case rivalWorks && r.isBlocked(p):
+			r.handOver(p, "waits for a lock")
+		case rivalWorks && isSilent:
+			r.handOver(p, "waits for something")
+		}
+	}
+	return refusals, r.err()
+}
+
+// endRace waits for the calls of processes that no longer work.
+func (r *run) endRace(calls [2]*call) (refusals [2]error, err error) {
+	for i, c := range calls {
+		if err := r.await(c); err != nil {
+			return refusals, err
+		}
+		refusals[i] = c.err
+	}
+	r.locked(func() { r.rivals = nil })
+	return refusals, nil
+}
+
+// handOver gives the turn of p to its rival.
+func (r *run) handOver(p *Process, why string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.turn == p {
+		r.story.Waits(p.name, why)
+		r.giveTurn(r.rivalOf(p))
+	}
+}
+
+// isBlocked reports whether a request of p waits for a lock.
+func (r *run) isBlocked(p *Process) bool {
+	var sessions []step.Session
+	r.locked(func() {
+		for s := range p.sessions {
+			sessions = append(sessions, s)
+		}
+	})
+	for _, s := range sessions {
+		isBlocked, err := s.IsBlocked()
+		if err != nil {
+			r.giveUp(judge.Misuse, err.Error())
+		}
+		if isBlocked {
+			return true
+		}
+	}
+	return false
+}
+
+// The callers of the remaining methods hold r.mu.
+
+func (r *run) giveTurn(p *Process) {
+	r.turn = p
+	r.changed.Broadcast()
+}
+
+// yield gives the turn of p to its rival, if it has one that is at work.
+func (r *run) yield(p *Process) {
+	if rival := r.rivalOf(p); rival != nil && rival.Phase == idle.Working && r.turn == p {
+		r.giveTurn(rival)
+	}
+}
+
+// rivalOf returns nil outside a race.
+func (r *run) rivalOf(p *Process) *Process {
+	for _, other := range r.rivals {
+		if other != p {
+			return other
+		}
+	}
+	return nil
+}
+
+// awaitTurn waits until p may make its step. It returns false if p has ended meanwhile.
+func (r *run) awaitTurn(p *Process) bool {
+	rival := r.rivalOf(p)
+	for {
+		for p.Phase == idle.Working && r.turn != p {
+			r.changed.Wait()
+		}
+		if p.Phase == idle.Ended || rival == nil || len(rival.sessions) == 0 {
+			return p.Phase != idle.Ended
+		}
+		r.mu.Unlock()
+		isBlocked := r.isBlocked(rival)
+		if !isBlocked {
+			time.Sleep(time.Millisecond)
+		}
+		r.mu.Lock()
+		if isBlocked && r.turn == p {
+			return p.Phase != idle.Ended
+		}
+	}
+}

@@ -1,0 +1,145 @@
+package judge
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/result"
+)
+
+// A Story is what has happened in a run. Its methods take the letter of a process.
+type Story struct {
+	lines []line
+	// IsBrief leaves out the steps, while the run does what the undisturbed one does.
+	IsBrief bool
+	// output holds the last lines that programs have printed.
+	output []string
+	// traced is the last process that has printed the stacks of its goroutines.
+	traced string
+}
+
+type line struct {
+	process, text, remark string
+	count                 int
+}
+
+// Nobody stands for the process of an event that has none.
+const Nobody = " "
+
+// Event adds a line. It counts a line that repeats the last one.
+func (s *Story) Event(p, text, remark string) {
+	if n := len(s.lines); n > 0 && s.lines[n-1] == (line{p, text, remark, s.lines[n-1].count}) {
+		s.lines[n-1].count++
+	} else {
+		s.lines = append(s.lines, line{p, text, remark, 1})
+	}
+}
+
+// Step adds a line for a step, and returns the index of the last line.
+func (s *Story) Step(p, text, remark string) int {
+	if !s.IsBrief || remark != "" {
+		s.Event(p, "    "+result.Short(text), remark)
+	}
+	return len(s.lines) - 1
+}
+
+// LastLine returns the text of the last line, which must exist.
+func (s *Story) LastLine() string { return strings.TrimSpace(s.lines[len(s.lines)-1].text) }
+
+// Crashes is told that p ends, after the step with the given index has hung.
+func (s *Story) Crashes(p string, index int) {
+	if len(s.lines) > index+1 {
+		s.lines[index].remark = "HANGS"
+		s.Event(p, "    (still without an answer to that)", "the process CRASHES")
+	}
+}
+
+var (
+	colors       = regexp.MustCompile(`\x1b\[[0-9;]*[a-zA-Z]`)
+	traceHeading = regexp.MustCompile(`^goroutine \d+ .*:$`)
+)
+
+// Prints adds a line to the output of p.
+func (s *Story) Prints(p, text string) {
+	const kept = 12
+	text = strings.Map(func(c rune) rune {
+		if unicode.IsControl(c) {
+			return ' '
+		}
+		return c
+	}, colors.ReplaceAllString(text, ""))
+	if text = strings.TrimSpace(text); text == "" {
+		return
+	}
+	// The stacks of a panic would push its message out.
+	if s.traced == p {
+		return
+	}
+	if traceHeading.MatchString(text) {
+		s.traced = p
+	}
+	s.output = append(s.output[max(0, len(s.output)-kept+1):], p+" "+result.Short(text))
+}
+
+// HasPrinted reports whether the last output contains text.
+func (s *Story) HasPrinted(text string) bool {
+	return slices.ContainsFunc(s.output, func(line string) bool { return strings.Contains(line, text) })
+}
+
+// Waits adds a remark to the last step of p.
+func (s *Story) Waits(p, why string) {
+	for i := len(s.lines) - 1; i >= 0 && why != ""; i-- {
+		if s.lines[i].process == p {
+			s.lines[i].remark = why
+			return
+		}
+	}
+}
+
+// Explain returns the report for an error of an undisturbed run.
+func (s *Story) Explain(err error) error {
+	switch {
+	case len(s.lines) == 0 && len(s.output) == 0:
+		return err
+	case len(s.lines) == 0:
+		return fmt.Errorf("%w.\n%s", err, s)
+	}
+	return fmt.Errorf("with nothing disturbed, %w.\nWhat happened:\n%s", err, s)
+}
+
+// String returns the lines. Of a long story, it keeps those around each remark, and both ends.
+func (s Story) String() string {
+	const context = 20
+	isShown := make([]bool, len(s.lines))
+	for i, l := range s.lines {
+		if l.remark != "" || i == 0 || i == len(s.lines)-1 {
+			for near := max(0, i-context); near <= min(i+context, len(s.lines)-1); near++ {
+				isShown[near] = true
+			}
+		}
+	}
+	var b strings.Builder
+	for i, l := range s.lines {
+		if !isShown[i] {
+			if isShown[i-1] {
+				b.WriteString("    ...\n")
+			}
+			continue
+		}
+		fmt.Fprintf(&b, "  %s %s", l.process, strings.ReplaceAll(l.text, "\n", " "))
+		if l.count > 1 {
+			fmt.Fprintf(&b, " (%d times)", l.count)
+		}
+		if l.remark != "" {
+			b.WriteString("   <-- " + l.remark)
+		}
+		b.WriteString("\n")
+	}
+	if len(s.output) > 0 {
+		b.WriteString("The last output of the program:\n  " + strings.Join(s.output, "\n  ") + "\n")
+	}
+	return b.String()
+}
