@@ -158,7 +158,7 @@ func (r *repair) overtakenEvent() doubt {
 	}
 	return doubt{
 		At: at, Why: name + " is still made at once, so its message may overtake the stored event",
-		Remedy: "store that message in the same outbox, or declare its topic with `ordered: false` in the settings if no consumer relies on the order",
+		Remedy: "store that message in the same outbox, or declare its topic with `ordered: false` and a `reason` in the settings if no consumer relies on the order",
 	}
 }
 
