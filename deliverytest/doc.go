@@ -83,9 +83,10 @@
 // Any driver works that speaks PostgreSQL's protocol without TLS.
 //
 // The result of a run is what it has changed in all tables, what it has
-// published, and each [State]. Generated IDs and recent times are masked, but
-// an event must still carry the ID of its row. The order of rows and of
-// publishes is not compared, nor is any header other than a message's ID.
+// published, and each [State]. Only what differs between undisturbed runs is
+// masked: a time must keep its offset from the clock, and a generated ID the
+// rows and messages around it. Stable headers are compared, and so is the order
+// of messages with one key.
 //
 // # The recorded file
 //
@@ -96,19 +97,20 @@
 //
 // Then check that it shows each effect that you expect, and commit it. Recorded
 // before a repair, it proves that the repair stores and sends what the old code
-// did. Tables and columns that were created since then do not count.
+// did. Tables and columns that were created since then do not count. Recording
+// again prints what it changes, and refuses to do so while CI is set.
 //
 // # Failures
 //
-// Each disturbed run is a subtest. A failure states the harm, the steps that
-// led there, the -run pattern that repeats it, and the call of [Service.Accept]
-// that would tolerate it. A run that proves nothing fails too, such as one in
-// which a message has no effect.
+// Each disturbed run is a subtest, whose failure states the harm. For each cause
+// of those, the test then prints the steps of one run, the -run pattern that
+// repeats it, and the call of [Service.Accept] that would tolerate the cause.
+// A run that proves nothing fails too, such as one in which a message has no effect.
 //
 // These are no failures: an error that leads to a successful redelivery, a
-// message in one of [Service.DeadLetters], and a copy that a relay sends after
-// a fault. After a fault, a table or column also does not count if its name has
-// one of the words attempt, try, retry, error, failure or refusal.
+// message in one of [Service.DeadLetters], and a copy with an ID that a relay
+// sends after a fault. Nor is a table or column that only faults write, if its
+// name has one of the words attempt, try, retry, error, failure or refusal.
 //
 // # The database
 //

@@ -18,6 +18,7 @@ var mayImport = map[string][]string{
 	"internal/scratch":       {},
 	"internal/command":       {"scratch"},
 	"internal/result":        {},
+	"internal/source":        {},
 	"internal/step":          {},
 	"internal/step/steptest": {"step"},
 	"internal/fault":         {"step"},
@@ -25,7 +26,7 @@ var mayImport = map[string][]string{
 	"internal/idle":          {"step", "fault", "result"},
 	"internal/judge":         {"step", "fault", "result", "plan"},
 	"internal/engine":        {"step", "fault", "result", "plan", "idle", "judge", "command"},
-	".":                      {"step", "result", "plan", "judge", "engine", "postgres"},
+	".":                      {"step", "result", "plan", "judge", "engine", "postgres", "source"},
 }
 
 var (

@@ -2,12 +2,12 @@ package deliverytest
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/engine"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/postgres"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/source"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
 )
 
@@ -16,6 +16,7 @@ type Process struct {
 	handle
 	process  *engine.Process
 	database *step.Product
+	sources  *source.Index
 }
 
 // handle lets Process embed a handle without exporting a field.
@@ -30,7 +31,8 @@ func (p *Process) Cleanup(f func()) { p.process.Cleanup(f) }
 
 // Relay registers one round of the service's outbox relay, or of another worker
 // that handles stored rows. The function must return when it has handled one
-// batch, and not wait for the next. Its error is only shown. A program runs its own relay.
+// batch, and not wait for the next. Its error is only shown. Call Relay once for each
+// worker. A program runs its own.
 //
 // After each message it is called until a round does nothing. Its steps get
 // faults too, and the relays of two replicas race. If rows are left after a
@@ -41,14 +43,18 @@ func (p *Process) Relay(round func(ctx context.Context) error) { p.process.Relay
 // anything that cannot be taken back: a publisher, a mailer, a payment client.
 // Return its error as the real client would.
 //
-// body is a string, a []byte, or a value that [json.Marshal] accepts. To have
+// body is a string, a []byte, or a value that [encoding/json.Marshal] accepts. To have
 // the key or headers of a message compared, pass them in a struct with the payload.
-func (p *Process) Publish(topic string, body any) error { return p.process.Publish(topic, body) }
+func (p *Process) Publish(topic string, body any) error {
+	p.sources.AddCall("publish " + topic)
+	return p.process.Publish(topic, body)
+}
 
 // Step makes call a step, such as a request to a cache. It returns the error of
 // call, or an injected one without calling it. The first word of name is the
 // server: an outage at "redis SETNX" also fails "redis DEL".
 func (p *Process) Step(name string, call func() error) error {
+	p.sources.AddCall(name)
 	server, _, _ := strings.Cut(name, " ")
 	return p.process.Step(step.Step{Server: server, Name: name, Text: name}, call)
 }
@@ -56,13 +62,13 @@ func (p *Process) Step(name string, call func() error) error {
 // State returns data that lives outside the database and outlasts a crash, such
 // as the fake of a cache. The first call with a name in each run calls create,
 // and all processes of that run get the same value. What read returns for it is
-// encoded as JSON, and is part of the result.
+// part of the result: its JSON, and the fields of each struct that exports none.
 //
 // Wrap each access in [Process.Step], or a process that has crashed can still make it.
 func State[T, V any](p *Process, name string, create func() T, read func(T) V) T {
-	stored := p.process.State(name, func() (any, func() ([]byte, error)) {
+	stored := p.process.State(name, func() (any, func() (any, error)) {
 		value := create()
-		return value, func() ([]byte, error) { return json.Marshal(read(value)) }
+		return value, func() (any, error) { return read(value), nil }
 	})
 	value, ok := stored.(T)
 	if !ok {

@@ -43,56 +43,80 @@ func claimFile(t *testing.T, q plan.Question) (string, error) {
 
 // compareWithFile returns an error unless the file has the undisturbed result. If the environment asks for it, it writes the file.
 func compareWithFile(t *testing.T, test *engine.Test, name string) (note string, err error) {
-	path, final, record := filepath.Join(packageDir, name), test.Result(), test.Record
+	final, recorder := test.Result(), test.Recorder()
+	recorded, err := readFile(name)
 	if isRecording() {
-		if err := errors.Join(test.LearnSetup(), os.MkdirAll(filepath.Dir(path), 0o777)); err != nil {
-			return "", err
-		}
-		return "recorded " + name, os.WriteFile(path, record(final).Encode(), 0o666)
+		return record(test, name, recorded)
 	}
 	command := fmt.Sprintf("%s=1 go test -run '%s'", recordVariable, pattern(t))
-	data, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return "", fmt.Errorf("the undisturbed result is not recorded yet. Check that it has each effect that you expect:\n%sThen write %s with: %s",
-			record(final).Encode(), name, command)
+			recorder.Record(final).Encode(), name, command)
 	} else if err != nil {
 		return "", err
 	}
-	recorded, err := result.Decode(name, data)
-	if err != nil {
-		return "", err
-	}
-	isUnknown := recorded.Unknown()
-	known := final.Without(isUnknown)
-	differences := recorded.Diff(record(known), test.Ignores)
-	if len(differences) > 0 {
+	if len(recorder.Diff(recorded, final)) > 0 {
 		if err := test.LearnSetup(); err != nil {
 			return "", err
 		}
-		differences = recorded.Diff(record(known), test.Ignores)
 	}
-	if len(differences) == 0 {
-		if added := slices.DeleteFunc(final.Without(test.Ignores).Sources(), func(s string) bool { return !isUnknown(s, "") }); len(added) > 0 {
-			note = fmt.Sprintf("%s is older than these tables, and does not cover them: %s", name, strings.Join(added, ", "))
-		}
-		return note, nil
+	if differences := recorder.Diff(recorded, final); len(differences) > 0 {
+		return "", fmt.Errorf("with nothing disturbed, the result is not that in %s: %s\nIf this is intended, record it again: %s", name, describeChanges(differences), command)
 	}
+	isUnknown := recorded.Unknown()
+	if added := slices.DeleteFunc(final.Without(test.Ignores).Sources(), func(s string) bool { return !isUnknown(s, "") }); len(added) > 0 {
+		note = fmt.Sprintf("%s is older than these tables, and does not cover them: %s", name, strings.Join(added, ", "))
+	}
+	return note, nil
+}
+
+// record writes the file, unless earlier says the same. That is nil if there is none that can be read.
+func record(test *engine.Test, name string, earlier *result.File) (note string, err error) {
+	path := filepath.Join(packageDir, name)
+	if err := errors.Join(test.LearnSetup(), os.MkdirAll(filepath.Dir(path), 0o777)); err != nil {
+		return "", err
+	}
+	file := test.Recorder().Record(test.Result())
+	var differences []result.Difference
+	if earlier != nil {
+		differences = test.Recorder().Diff(earlier, test.Result())
+	}
+	switch isCI := !slices.Contains([]string{"", "0", "false"}, strings.ToLower(os.Getenv("CI"))); {
+	case len(differences) > 0 && isCI:
+		return "", fmt.Errorf("the result is not that in %s, which is not overwritten while CI is set: %s", name, describeChanges(differences))
+	case len(differences) > 0: // the log of a test that passes shows only with -v
+		fmt.Printf("recording changes %s: %s\n", name, describeChanges(differences))
+	case earlier != nil && earlier.HasSameFields(file):
+		return "recorded " + name + ", without a change", nil
+	}
+	return "recorded " + name, os.WriteFile(path, file.Encode(), 0o666)
+}
+
+// describeChanges lists the differences from a recorded file.
+func describeChanges(differences []result.Difference) string {
 	var texts []string
 	for _, d := range differences {
 		texts = append(texts, d.Text)
 	}
-	return "", fmt.Errorf("with nothing disturbed, the result is not that in %s: %s\nIf this is intended, record it again: %s",
-		name, strings.Join(texts, "\nand "), command)
+	text := strings.Join(texts, "\nand ")
+	if slices.ContainsFunc(differences, result.Difference.IsIdentity) {
+		text += "\nA key or an ID has changed. That is often a bug: old and new messages no longer count as duplicates, or no longer stay in order"
+	}
+	return text
+}
+
+func readFile(name string) (*result.File, error) {
+	data, err := os.ReadFile(filepath.Join(packageDir, name))
+	if err != nil {
+		return nil, err
+	}
+	return result.Decode(name, data)
 }
 
 // hasRecordedMessages reports whether the named file shows a publish. Its errors are reported later.
 func hasRecordedMessages(name string, ignored result.Filter) bool {
-	data, err := os.ReadFile(filepath.Join(packageDir, name))
-	if err != nil || isRecording() {
-		return false
-	}
-	recorded, err := result.Decode(name, data)
-	return err == nil && recorded.HasMessages(ignored)
+	recorded, err := readFile(name)
+	return err == nil && !isRecording() && recorded.HasMessages(ignored)
 }
 
 func isRecording() bool {

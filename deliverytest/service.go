@@ -108,24 +108,30 @@ func (s Service[M]) AnyOrder(t *testing.T, messages ...M) {
 // Late checks that a message changes and publishes nothing if a later one has
 // overtaken it, and that the later one wins if they race. Give at least two, in
 // the order in which they happened. A late message may add a row to a table
-// that is named like an inbox.
+// that is named like an inbox, and stops its duplicate.
 func (s Service[M]) Late(t *testing.T, messages ...M) {
 	t.Helper()
 	s.test(t, plan.Late, messages)
 }
 
-// Accept returns a copy of s that tolerates one known failure, for the given
-// reason. The failure prints what to pass, which names a step, a difference, a topic or a cause:
+// Accept returns a copy of s that tolerates one known cause of failures, for the
+// given reason. The test prints what to pass: some harms, after the checks that show them.
 //
-//	s.Accept("crash at publish orders.placed", "a nightly job sends what is missing")
-//	s.Accept("duplicate: stats.views", "the count may be a little high")
+//	s.Accept("fault: missing publish:orders.placed", "a nightly job sends what is missing")
+//	s.Accept("redelivery: stats.views too high", "the count may be a little high")
+//	s.Accept("crash, duplicate race: copies of mail", "a second mail is rare")
+//
+// The word "fault" stands for "crash", "failure" and "outage", and "redelivery"
+// also for duplicates, their races and "overtaking". Everything else is still
+// checked. The test fails if no run needs the acceptance.
+//
+// These names are wider:
+//
 //	s.Accept("copies of orders.placed", "each consumer has an inbox")
+//	s.Accept("early acknowledgement", "the program may lose these messages")
 //	s.Accept("race", "the partition key keeps these messages apart")
 //	s.Accept("ignored errors", "the loop only logs them, and these messages are hints")
-//	s.Accept("early acknowledgement", "the program may lose these messages")
-//
-// The word "fault" stands for "crash", "failure" and "outage" together.
-// Everything else is still checked. The test fails if no run needs the acceptance.
+//	s.Accept("crash at COMMIT", "any harm at that step is known")
 func (s Service[M]) Accept(what, reason string) Service[M] {
 	_, file, line, _ := runtime.Caller(1)
 	s.accepted = append(slices.Clip(s.accepted), judge.Acceptance{What: what, Reason: reason, At: fmt.Sprintf("%s:%d", filepath.Base(file), line)})

@@ -16,6 +16,7 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/plan"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/postgres"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/result"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/source"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
 )
 
@@ -31,7 +32,8 @@ func (s Service[M]) test(t *testing.T, q plan.Question, messages []M) {
 		t.Fatal(err)
 	}
 	database := postgres.NewProduct()
-	spec := s.spec(q, messages, &database.Product)
+	sources := source.NewIndex(packageDir)
+	spec := s.spec(q, messages, &database.Product, sources)
 	spec.IsPartial, spec.MustPublish = selectsSubtests(t), hasRecordedMessages(file, spec.Ignores)
 	test := engine.New(spec)
 	defer func() {
@@ -45,7 +47,7 @@ func (s Service[M]) test(t *testing.T, q plan.Question, messages []M) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if !judgeAll(t, test, &judge.Judge{Question: q, Accepted: s.accepted, AcksEarly: test.AcksEarly}, trials) {
+	if !judgeAll(t, test, &judge.Judge{Question: q, Accepted: s.accepted, AcksEarly: test.AcksEarly, Locate: sources.Locate}, trials) {
 		return
 	}
 	var note string
@@ -88,13 +90,16 @@ func (s Service[M]) validate(q plan.Question, messages int) error {
 }
 
 // spec hides the type of the messages from the engine.
-func (s Service[M]) spec(q plan.Question, messages []M, database *step.Product) *engine.Spec {
-	spec := &engine.Spec{Question: q, Ignore: s.Ignore, DeadLetters: s.DeadLetters, Timeout: s.Timeout, Attempts: s.Attempts}
+func (s Service[M]) spec(q plan.Question, messages []M, database *step.Product, sources *source.Index) *engine.Spec {
+	spec := &engine.Spec{
+		Question: q, Ignore: s.Ignore, DeadLetters: s.DeadLetters, Timeout: s.Timeout, Attempts: s.Attempts,
+		Password: postgres.Password(), OnBuild: sources.AddModule,
+	}
 	for _, m := range messages {
-		spec.Messages = append(spec.Messages, describe(m))
+		spec.Messages = append(spec.Messages, result.Describe(m))
 	}
 	spec.Start = func(p *engine.Process) (engine.Handler, error) {
-		handle, err := s.Start(&Process{step.NewHandle(p), p, database})
+		handle, err := s.Start(&Process{step.NewHandle(p), p, database, sources})
 		if err != nil || handle == nil {
 			return nil, err
 		}
@@ -119,23 +124,11 @@ func (s Service[M]) spec(q plan.Question, messages []M, database *step.Product) 
 	return spec
 }
 
-// describe returns the text of a message.
-func describe[M any](m M) string {
-	switch row, err := result.Message(m); {
-	case err != nil, row["body"] == "{}": // it has a function, or no exported field
-		return fmt.Sprintf("%+v", m)
-	case len(row) == 1 && row["body"] != "":
-		return row["body"]
-	default:
-		return row.String()
-	}
-}
-
-// judgeAll makes a subtest of each trial, and reports whether the test can go on.
+// judgeAll makes a subtest of each trial, and then tells the causes of their failures. It reports whether the test can go on.
 // The subtests run in turn, so that the output has a fixed order.
 func judgeAll(t *testing.T, test *engine.Test, j *judge.Judge, trials []*plan.Trial) bool {
 	t.Helper()
-	judged := 0
+	judged, isMisuse := 0, false
 	for _, trial := range trials {
 		var v judge.Verdict
 		t.Run(trial.Name(), func(t *testing.T) {
@@ -143,23 +136,29 @@ func judgeAll(t *testing.T, test *engine.Test, j *judge.Judge, trials []*plan.Tr
 			judged++
 			if o, err := test.Outcome(trial); err != nil {
 				v = judge.Verdict{IsMisuse: true, Failure: err.Error()}
-			} else if o != nil {
+			} else if o == nil {
+				t.Log("the service does not try again, so see its " + trial.Shorter.Label())
+			} else {
 				v = j.Decide(trial, o, pattern(t))
 			}
 			if logNotes(t, v.Accepted...); v.Failure != "" {
 				t.Error(v.Failure)
 			}
 		})
-		if v.IsMisuse {
-			return false
+		if isMisuse = v.IsMisuse; isMisuse {
+			break
 		}
 	}
-	if judged == len(trials) {
+	logNotes(t, j.Excused())
+	for _, report := range j.Causes() {
+		t.Error(report)
+	}
+	if !isMisuse && judged == len(trials) {
 		for _, err := range j.Unneeded() {
 			t.Error(err)
 		}
 	}
-	return true
+	return !isMisuse
 }
 
 // logNotes logs those that are not empty.

@@ -29,19 +29,19 @@ func bucketOf(subject string) string {
 // compareBucket adds a bucket to the result, as a state with that name.
 func (c *client) compareBucket(bucket string) {
 	if c.host != nil {
-		c.host.State(bucket, func() (any, func() ([]byte, error)) {
-			return nil, func() ([]byte, error) { return c.cluster.first.readBucket(strings.TrimPrefix(bucket, bucketPrefix)) }
+		c.host.State(bucket, func() (any, func() (any, error)) {
+			return nil, func() (any, error) { return c.cluster.first.readBucket(strings.TrimPrefix(bucket, bucketPrefix)) }
 		})
 	}
 }
 
-// readBucket returns the value of each key, as JSON.
-func (s *server) readBucket(name string) ([]byte, error) {
+// readBucket returns the value of each key.
+func (s *server) readBucket(name string) (map[string]any, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
 	stream, err := s.js.Stream(ctx, "KV_"+name)
 	if errors.Is(err, jetstream.ErrStreamNotFound) {
-		return []byte("{}"), nil
+		return map[string]any{}, nil
 	} else if err != nil {
 		return nil, err
 	}
@@ -59,7 +59,7 @@ func (s *server) readBucket(name string) ([]byte, error) {
 			values[strings.TrimPrefix(subject, bucketPrefix+name+".")] = valueOf(m.Data)
 		}
 	}
-	return json.Marshal(values)
+	return values, nil
 }
 
 func valueOf(data []byte) any {

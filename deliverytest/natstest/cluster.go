@@ -32,7 +32,7 @@ func attach(p *deliverytest.Process) (*client, string) {
 	if c != nil {
 		c.joining.Do(func() {
 			c.host = host
-			c.cluster = host.State("$NATS", func() (any, func() ([]byte, error)) { return c.cluster, nil }).(*cluster)
+			c.cluster = host.State("$NATS", func() (any, func() (any, error)) { return c.cluster, nil }).(*cluster)
 		})
 	}
 	return c, addr

@@ -114,6 +114,6 @@ func clientCases() (cases []testCase) {
 	}
 	return append(cases, testCase{
 		name: "lost publishes are no ignored errors", only: firstMessage + "^no_confirmation", test: messages(publishing(twice, false)),
-		fails: `Accept\("no confirmation at .*Accept\("no confirmation at `,
+		fails: `fails 2 runs.*Accept\("no confirmation: missing publish:events"`,
 	})
 }

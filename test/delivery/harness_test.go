@@ -38,7 +38,7 @@ type testCase struct {
 }
 
 func allCases() []testCase {
-	return slices.Concat(inboxCases(), orderCases(), relayCases(), resultCases(), acceptCases(), storedCases(), driverCases(), misuseCases())
+	return slices.Concat(inboxCases(), orderCases(), relayCases(), resultCases(), compareCases(), acceptCases(), storedCases(), driverCases(), misuseCases())
 }
 
 // TestMain has more cases run at once than there are processors, since those of programs mostly wait.

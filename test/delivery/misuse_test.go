@@ -72,7 +72,7 @@ func misuseCases() []testCase {
 			}
 			return nil
 		})))},
-		{name: "leavesTransactionOpen", only: "message_1/failure_at_cache", fails: `cannot tell.*a transaction that was left open.*Accept\("failure: timeout"`, test: messages(hasty(newService("", func(ctx context.Context, a *app, e event) error {
+		{name: "leavesTransactionOpen", only: "message_1/failure_at_cache", fails: `cannot tell.*a transaction that was left open.*To repeat this run[^\n]*\nFAIL`, test: messages(hasty(newService("", func(ctx context.Context, a *app, e event) error {
 			tx, err := a.db.BeginTx(ctx, nil)
 			if err == nil {
 				err = errors.Join(run(ctx, tx, guardSQL, e.Account, e.Status, e.Version), a.Step("cache DEL", func() error { return nil }))

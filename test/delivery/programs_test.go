@@ -22,7 +22,7 @@ const (
 
 	bookingLost  = `bookings lacks \{"id": "b1"\}`
 	bookedTwice  = `if message 1 comes twice, lockers.free is 8, but should be 9`
-	receiptLost  = `the topic \S+ never gets \{.*"body": "b1"\}`
+	receiptLost  = `the topic \S+ never gets \{.*"body": "b1"`
 	receiptTwice = `if the relays of two replicas run at once, the topic \S+ gets a second copy`
 )
 
@@ -155,11 +155,11 @@ func besideCases() []testCase {
 		program("kafka-go forwarder backlog-alerts-in-tx", firstMessage+"^failure_at_COMMIT", alertTwice),
 		program("kafka-go forwarder also-alerts", duplicate, alertTwice),
 		program("amqp relay cleanup", "", ""),
+		program("franz-go server eager-alert TICK=1s", firstRequest+"^crash_at_UPDATE_outbox", ""),
 		program("kafka-go consumer jobs-alerts-in-tx", firstMessage+"^failure_at_COMMIT", alertTwice),
+		program("franz-go server reads-own-alerts", firstRequest+"^crash_at_acknowledgement", alertTwice),
 
-		// The manual names these limits. The first program is right, and the others are wrong.
-		program("franz-go server eager-alert TICK=1s", firstRequest+"^crash_at_UPDATE_outbox", alertTwice+`.*Accept\("copies of alerts"`),
-		program("franz-go server reads-own-alerts", firstRequest+"^crash_at_acknowledgement", ""),
+		// The manual names these limits. Both programs are wrong.
 		program("franz-go consumer batch-last-error", firstMessage+"^(failure|overtaking)", ""),
 		program("amqp relay batch-first", firstRequest+"^overtaking", ""),
 	}

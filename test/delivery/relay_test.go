@@ -43,7 +43,7 @@ func relayCases() []testCase {
 		}))},
 
 		{name: "relayIgnoresError", only: "request_1/failure_at_relay_publish", fails: unsent, test: requests(withRelay(storeEvent(false), relay{lock: lock, isCareless: true}.round))},
-		{name: "relayWithoutLock", only: "request_1/two_relays", fails: `two replicas run at once, the topic orders.placed gets a second copy.*Accept\("copies of orders.placed"`, test: requests(withRelay(storeEvent(false), relay{}.round))},
+		{name: "relayWithoutLock", only: "request_1/two_relays", fails: `two replicas run at once, the topic orders.placed gets a second copy.*Accept\("two relays: copies of orders.placed"`, test: requests(withRelay(storeEvent(false), relay{}.round))},
 		{name: "slowRelayWithoutLock", only: "request_1/two_relays_at_relay_UPDATE", fails: "gets a second copy", test: requests(withRelay(storeEvent(false), func(ctx context.Context, a *app) error {
 			time.Sleep(time.Second)
 			return relay{}.round(ctx, a)

@@ -108,7 +108,7 @@ func TestRecordedFile(t *testing.T) {
 		{"further write", "furtherWrite", text, "inbox has the extra row"},
 		{"other value", "otherValue", text, "accounts.cents is 8, but should be 7.*DELIVERYTEST_RECORD=1 go test -run"},
 		{"missing", "original", "", `not recorded yet.*"cents": 7.*DELIVERYTEST_RECORD=1`},
-		{"later version", "original", strings.Replace(text, `"version": 1,`, `"version": 2,`, 1), "Messages.json:1: the file has version 2"},
+		{"later version", "original", strings.Replace(text, `"version": 1,`, `"version": 3,`, 1), "Messages.json:1: the file has version 3"},
 		{"conflict", "original", strings.Replace(text, "\t\"written", "<<<<<<<\n\t\"written", 1), "Messages.json:3: invalid character"},
 	} {
 		t.Run(c.label, func(t *testing.T) {
@@ -124,5 +124,25 @@ func TestRecordedFile(t *testing.T) {
 			}
 			child{name: c.name, only: "recorded", dir: dir, env: []string{variable}}.expect(t, c.fails)
 		})
+	}
+}
+
+func TestRecordAgain(t *testing.T) {
+	_, variable := server(t)
+	dir := t.TempDir()
+	again := func(name, ci, fails string) (output, file string) {
+		output = child{name: name, only: "recorded", dir: dir, env: []string{variable, record, "CI=" + ci}}.expect(t, fails)
+		data, _ := os.ReadFile(filepath.Join(dir, "testdata/deliverytest/TestChild.Messages.json"))
+		return output, string(data)
+	}
+	_, original := again("original", "true", "")
+	if _, file := again("original", "true", ""); file != original || !strings.Contains(file, `"version": 2`) {
+		t.Errorf("the same result changes\n%s\ninto\n%s", original, file)
+	}
+	if _, file := again("otherValue", "true", "not overwritten while CI is set: accounts.cents is 8"); file != original {
+		t.Errorf("CI overwrites the file with\n%s", file)
+	}
+	if output, file := again("furtherWrite", "", ""); file == original || !strings.Contains(output, "inbox has the extra row") || !strings.Contains(output, "A key or an ID has changed") {
+		t.Errorf("recording a change prints\n%s", output)
 	}
 }

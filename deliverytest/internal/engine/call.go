@@ -43,16 +43,24 @@ func (r *run) launch(name string, f func() error, then func(error) error) *call 
 				if v := recover(); v != nil {
 					value = fmt.Sprint(v)
 				}
-				c.err = &panicError{value, userFrames(string(debug.Stack()))}
+				c.err = &panicError{r.hide(value), userFrames(string(debug.Stack()))}
 			}
 			if then != nil {
 				c.err = then(c.err)
 			}
 		}()
-		c.err = f()
+		c.err = r.hidden(f())
 		hasReturned = true
 	}()
 	return c
+}
+
+// hidden returns an error of the code under test, without the password.
+func (r *run) hidden(err error) error {
+	if err == nil || r.hide(err.Error()) == err.Error() {
+		return err
+	}
+	return errors.New(r.hide(err.Error()))
 }
 
 // userFrames returns the part of a stack between a panic and this library.

@@ -43,8 +43,13 @@ func (f function) hang(p *Process, s step.Step) {
 
 func (f function) task(p *Process, w *work) func() error {
 	call := func() error { return p.handle(p.ctx, w.Message) }
-	if relay := p.relay; w.IsRelay {
-		call = func() error { return relay(p.ctx) }
+	if relays := p.relays; w.IsRelay {
+		call = func() (err error) {
+			for _, round := range relays {
+				err = errors.Join(err, round(p.ctx))
+			}
+			return err
+		}
 		f.story.Event(p.name, "runs its relay", "")
 	} else {
 		f.gets(p, w.Message)
@@ -134,10 +139,15 @@ func (f function) drain(w *work, want []result.Result) (ends []int, err error) {
 		case err != nil:
 		case w.hasTried, len(f.diff(before, after)) > 0:
 			hasAged, ends = false, append(ends, len(w.Steps))
-		case hasAged, want == nil, len(f.harms(want, after)) == 0:
+			f.locked(func() { f.hasRelayed = true })
+		case want == nil, len(f.harms(want, after)) == 0:
 			return ends, nil
+		case !hasAged:
+			hasAged, err = true, f.age(anHour)
+		case f.mayHoldLongLease(f.harms(want, after)):
+			err = f.age(aDay)
 		default:
-			hasAged, err = true, f.age()
+			return ends, nil
 		}
 		before = after
 	}
@@ -147,7 +157,7 @@ func (f function) drain(w *work, want []result.Result) (ends []int, err error) {
 func (p *Process) hasRelay() bool {
 	p.run.mu.Lock()
 	defer p.run.mu.Unlock()
-	return p.relay != nil
+	return len(p.relays) > 0
 }
 
 func (f function) race(first, second *work, mayMiss bool) (refusals [2]error, err error) {
@@ -186,7 +196,7 @@ func (f function) checkTime(c *call, multiple time.Duration) error {
 func (f function) deliverOnce() (ref reference, err error) {
 	now, err := f.snapshot()
 	ref.results = append(ref.results, now)
-	relayActs := false
+	relayActs, hasRows := false, false
 	for i := 0; i < len(f.Messages) && err == nil; i++ {
 		w, relay := handling(i), relaying(i)
 		if refusal, err := f.perform(w); err != nil || refusal != nil {
@@ -203,6 +213,9 @@ func (f function) deliverOnce() (ref reference, err error) {
 		// A relay that only marks its rows has sent nothing, or not through Publish.
 		isNew := func(source string) bool { return !slices.Contains(handled.Sources(), source) }
 		relayActs = relayActs || slices.ContainsFunc(relay.Steps, step.Is(step.Publish)) || slices.ContainsFunc(now.Sources(), isNew)
+		hasRows = hasRows || slices.ContainsFunc(handled.Sources(), func(source string) bool {
+			return result.IsOutbox(source) || judge.Relay{Steps: relay.Steps}.Uses(source, "")
+		})
 		last := len(ends) - 1
 		ref.results, ref.Works = append(ref.results, now), append(ref.Works, plan.Work{
 			Handler: w.Routed(len(w.Steps)), Relay: relay.Routed(ends[last]), FirstRound: relay.Routed(ends[min(1, last)]), Acks: []string{step.Acknowledgement},
@@ -212,11 +225,13 @@ func (f function) deliverOnce() (ref reference, err error) {
 	case err != nil:
 	case now.Count(f.DeadLetters) > 0:
 		err = errDeadLetter
-	case f.current.hasRelay() && !relayActs:
-		err = errors.New("the relay sends nothing. The handler may not have stored a row that it selects, or it may not send through Process.Publish")
+	case f.current.hasRelay() && !relayActs && hasRows && !now.HasMessages():
+		err = errIdleRelay
 	}
 	return ref, err
 }
+
+var errIdleRelay = errors.New("the relay sends nothing. The handler may not have stored a row that it selects, or it may not send through Process.Publish")
 
 // makeFunctionReference sets t.reference.
 func (t *Test) makeFunctionReference() error {
@@ -237,6 +252,7 @@ func (t *Test) makeFunctionReference() error {
 		return r.explain(cmp.Or(t.staleConnection(r), err))
 	}
 	r.locked(func() { t.first, t.isShared, t.ended = r, r.hasCrossed, time.Now() })
+	t.isRelayIdle = r.current.hasRelay() && !r.hasRelayed // it may be one that works only after a fault
 	handlers, relays := t.Steps()
 	t.isUnacknowledged = slices.ContainsFunc(slices.Concat(handlers, relays), func(s step.Step) bool { return s.Risk == step.Unconfirmed })
 	if err := t.learn(t.template); err != nil {

@@ -85,7 +85,7 @@ func (r *run) publish(through *Process, s step.Step) (step.Verdict, step.After) 
 			r.addMessage(p, m.Topic, nil)
 		default:
 			r.deduplicated[key] = r.deduplicated[key] || m.IsDeduplicated
-			r.addMessage(p, m.Topic, result.Envelope(m.Key, m.ID, m.Body))
+			r.addMessage(p, m.Topic, result.Envelope(m.Key, m.ID, m.Headers, m.Body))
 		}
 		return effect.After
 	}
@@ -160,11 +160,12 @@ func (r *run) admit(through *Process, s step.Step) fault.Kind {
 // admitWork adds s to the work of p, and lets it meet the fault.
 func (r *run) admitWork(p *Process, w *work, s step.Step) fault.Kind {
 	if mayBeRivalsTx := r.isShared && r.rivals != nil; s.IsBesideTx && !mayBeRivalsTx {
-		s.Text = "on another connection: " + s.Text
+		s.Text = judge.Beside + s.Text
 	}
 	now := time.Now()
 	effect := r.fault.Meet(w.Work, s, now)
 	if s.Kind != step.Ack {
+		p.hasStepped = true
 		p.Acts(now)
 	}
 	if w.Counts[s.Name] == 1 || effect.GivesError() {

@@ -66,14 +66,18 @@ func (r *run) deliver(want []result.Result, queue ...int) error {
 		if queue = again; lastRefusal == nil {
 			continue
 		}
+		var err error
 		switch fruitless++; {
 		case fruitless == maxDeliveries:
 			return r.giveUp(judge.Unacknowledged, fmt.Sprintf("%s is never acknowledged: %v\n"+
 				"If the service's consume loop acknowledges after this error, the test's Handler must return nil for it", r.Question.NameOf(queue[0]), lastRefusal))
-		case fruitless > 1: // it may wait for the lease of an earlier delivery to end
-			if err := r.age(); err != nil {
-				return err
-			}
+		case fruitless == maxDeliveries-1: // it may wait for the lease of an earlier delivery to end
+			err = r.age(aDay)
+		case fruitless > 1:
+			err = r.age(anHour)
+		}
+		if err != nil {
+			return err
 		}
 	}
 	return nil

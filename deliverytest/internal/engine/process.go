@@ -30,13 +30,14 @@ type Process struct {
 	*idle.Tracker
 	// work is what it is doing, or has done last.
 	work     *work
-	relay    func(context.Context) error
+	relays   []func(context.Context) error
 	cleanups []func()
 	links    []*link
 	// sessions counts the outstanding requests of each session that has any.
 	sessions map[step.Session]int
 	// missing is what the run is waiting for it to do.
-	missing string
+	missing    string
+	hasStepped bool
 
 	// Only a program has these. ports holds those on which its commands serve, and
 	// isHeld reports whether one of its routines has had to wait for a race to begin.
@@ -99,8 +100,10 @@ func (p *Process) Refuse(why string) {
 // Cleanup registers a function to call when p has ended.
 func (p *Process) Cleanup(f func()) { p.run.locked(func() { p.cleanups = append(p.cleanups, f) }) }
 
-// Relay registers one round of the relay of a function.
-func (p *Process) Relay(round func(context.Context) error) { p.run.locked(func() { p.relay = round }) }
+// Relay registers one round of a relay of a function.
+func (p *Process) Relay(round func(context.Context) error) {
+	p.run.locked(func() { p.relays = append(p.relays, round) })
+}
 
 // Publish is a step that adds a message to the result, without a broker.
 func (p *Process) Publish(topic string, body any) error {
@@ -139,13 +142,13 @@ func (p *Process) Step(s step.Step, call func() error) error {
 
 // A state is data of the test that outlasts a crash.
 type state struct {
-	once   sync.Once
-	value  any
-	encode func() ([]byte, error)
+	once  sync.Once
+	value any
+	read  func() (any, error)
 }
 
-// State returns the value with the given name. The first call in each run creates it, with the function for its JSON.
-func (p *Process) State(name string, create func() (value any, encode func() ([]byte, error))) any {
+// State returns the value with the given name. The first call in each run creates it, with the function that reads it for the result.
+func (p *Process) State(name string, create func() (value any, read func() (any, error))) any {
 	r := p.run
 	r.mu.Lock()
 	if r.states[name] == nil {
@@ -154,8 +157,8 @@ func (p *Process) State(name string, create func() (value any, encode func() ([]
 	s := r.states[name]
 	r.mu.Unlock()
 	s.once.Do(func() {
-		value, encode := create()
-		r.locked(func() { s.value, s.encode = value, encode })
+		value, read := create()
+		r.locked(func() { s.value, s.read = value, read })
 	})
 	return s.value
 }

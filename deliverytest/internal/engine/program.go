@@ -18,18 +18,15 @@ type program struct {
 	*run
 	// isPreparing is set while a command is built or waits for its port, when no time counts. It is guarded by run.mu.
 	isPreparing bool
+	// onlyRelays is set while it gets its chances after its rest, when it has no message in its hands. It is guarded likewise.
+	onlyRelays bool
 }
 
 // becomeProgram makes a program with the given habits the subject of r.
 func (r *run) becomeProgram(habits *idle.Habits) {
 	r.become(&program{run: r}, 20*time.Second, 6) // the test must wait out its backoff
-	r.watch.Habits, r.relay = habits, judge.Relay{IsConcurrent: true, ReadsOutbox: habits.ReadsOutbox()}
-	_, relays := r.ref.Steps()
-	for _, s := range relays {
-		if s.Kind == step.Publish {
-			r.relay.Topics = append(r.relay.Topics, s.Message.Topic)
-		}
-	}
+	r.watch.Habits, r.relay.IsConcurrent, r.relay.ReadsOutbox = habits, true, habits.ReadsOutbox()
+	r.relay.Steps = append(r.relay.Steps, habits.Routines()...)
 }
 
 func (g *program) statement(p *Process, s step.Step) (q idle.Request, effect fault.Kind) {
@@ -56,11 +53,14 @@ func (g *program) statement(p *Process, s step.Step) (q idle.Request, effect fau
 }
 
 // workFor takes any step for one of the latest work, since a program has no calls.
-func (g *program) workFor(p *Process, _ step.Step) *work {
+func (g *program) workFor(p *Process, s step.Step) *work {
 	const maxSteps = 5000 // ends a loop that has no pause
 	if p.work != nil && len(p.work.Steps) >= maxSteps {
 		g.giveUpLocked(judge.TimedOut, fmt.Sprintf("the program keeps repeating its steps, and has made %d of them", maxSteps))
 		return nil
+	}
+	if g.onlyRelays && s.Kind == step.Publish && p.work != nil && p.work.HasPolled() { // as the fallback of a direct publish does
+		g.relay.Steps = append(slices.Clip(g.relay.Steps), s)
 	}
 	return p.work
 }
@@ -72,6 +72,12 @@ func (g *program) hang(p *Process, s step.Step) {
 		isOverdue := g.fault.Kind == fault.Delay && !time.Now().Before(deadline) // the next request may wait for the step that hangs
 		return g.fault.IsOvertaken && !isOverdue
 	})
+	// The message may be an event of the service itself. If its relay has finished, a copy can only be its handler's.
+	if s.Kind == step.Ack && g.fault.IsInRelay && w.HasPoll() {
+		isAtWork := func() bool { return p.IsBusy() || p.AwaitedPoll(false, time.Now()) != "" }
+		g.sleepWhile(p, func() bool { return isAtWork() && time.Now().Before(deadline) })
+		g.relay.WasAtRest, w.Progress = !isAtWork(), time.Now()
+	}
 	d := w.HangTime(s)
 	if d == 0 {
 		return
@@ -105,7 +111,7 @@ func (g *program) attend(p *Process, w *work) error {
 			w.isGiven, w.hasArrived = true, true // unless the handler then waits for a subscription
 			p.Advances(time.Now())
 		})
-		w.refusal = g.answer(p, w, p.handle(p.ctx, w.Message))
+		w.refusal = g.answer(p, w, g.hidden(p.handle(p.ctx, w.Message)))
 		if g.fault.IsOvertaken && g.fault.Message == w.Message && w.refusal == nil {
 			w.refusal = g.sendDuringFault(p, w.Message+1)
 		}
@@ -204,6 +210,7 @@ func (g *program) perform(w *work) (refusal, err error) {
 // settle gives a program at rest its chances to reach one of the results in want: stored
 // times pass, so that leases and backoffs end, and then it may do more from memory.
 func (g *program) settle(_ int, want []result.Result) error {
+	defer g.locked(func() { g.onlyRelays = false })
 	for hasAged := false; want != nil; {
 		got, err := g.snapshot()
 		if err != nil {
@@ -220,10 +227,14 @@ func (g *program) settle(_ int, want []result.Result) error {
 		g.mu.Lock()
 		w, steps := p.work, len(p.work.Steps)
 		g.watch.IsStranded = g.fault.IsInRelay && slices.ContainsFunc(harms, func(d result.Difference) bool { return g.watch.IsPolled(d.Source) })
+		g.onlyRelays = true
 		g.mu.Unlock()
-		if !hasAged {
-			err = g.age()
-		} else if !p.actsInTime() {
+		switch {
+		case !hasAged:
+			err = g.age(anHour)
+		case g.mayHoldLongLease(harms):
+			err = g.age(aDay)
+		case !p.actsInTime():
 			return g.err()
 		}
 		if err == nil {
@@ -264,6 +275,9 @@ func (g *program) relayWork(message int) (*work, error) { return handling(messag
 func (g *program) checkTime(c *call, multiple time.Duration) error {
 	g.mu.Lock()
 	limit, p := multiple*g.watch.Timeout+g.watch.Slack(), g.processes[len(g.processes)-1]
+	if !p.hasStepped && g.watch.Learner == nil { // it is known to start, and many start at once
+		limit += 2 * g.watch.Timeout
+	}
 	if time.Since(c.began) <= limit || time.Since(g.watch.Progress) <= limit || g.isPreparing {
 		g.mu.Unlock()
 		return nil

@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -127,6 +129,12 @@ func (g *program) deliverOnce() (ref reference, err error) {
 			g.locked(func() { ref.Divide(w.Work, g.watch.IsRelay) })
 		}
 	}
+	g.locked(func() { ref.output = maps.Clone(g.story.Printed) })
+	for _, l := range g.current.linksTo(isBroker) {
+		if s, ok := l.Client.(step.Subscriber); ok && len(s.Unfed()) > 0 {
+			ref.unfed = "the test sends nothing to these, which the program also reads: " + strings.Join(s.Unfed(), ", ")
+		}
+	}
 	return ref, err
 }
 
@@ -176,7 +184,7 @@ func (r *run) awaitRelay(ref reference) error {
 	handlers, _ := ref.Steps()
 	outbox, hasPoll, why := "", false, ""
 	for _, s := range handlers {
-		if verb, table := verbAndTable(s); verb == "INSERT" && result.IsOutbox(table) && !r.Ignores(table, "") {
+		if verb, table := s.VerbAndTable(); verb == "INSERT" && result.IsOutbox(table) && !r.Ignores(table, "") {
 			outbox = table
 		}
 	}

@@ -42,7 +42,9 @@ func (p *Process) Run(c Command) error {
 	g.isPreparing = true
 	r.mu.Unlock()
 	cmd, err := p.prepareCommand(c)
+	isLater, connections := false, 0
 	r.locked(func() {
+		isLater, connections = len(p.commands) > 0 && r.watch.Learner != nil, p.connections()
 		g.isPreparing, r.watch.Progress = false, time.Now()
 		if err == nil {
 			err = p.startCommand(cmd, c.Port)
@@ -51,7 +53,22 @@ func (p *Process) Run(c Command) error {
 	if err != nil {
 		return err
 	}
+	if isLater && c.Port == 0 { // the first command has subscribed or polls already
+		deadline := time.Now().Add(r.watch.Timeout / 4)
+		r.locked(func() {
+			r.sleepWhile(p, func() bool { return p.connections() == connections && time.Now().Before(deadline) })
+		})
+		p.sleep(idle.ShortPeriod)
+	}
 	return p.waitFor(func() (string, error) { return p.unready(c.Port), nil })
+}
+
+// connections counts all that p has made. The caller holds run.mu.
+func (p *Process) connections() (n int) {
+	for _, l := range p.links {
+		n += l.Usage().Total
+	}
+	return n
 }
 
 // FreePort reserves a port for the program of p.
@@ -80,6 +97,9 @@ func (p *Process) prepareCommand(c Command) (*exec.Cmd, error) {
 	binary, err := p.run.builder.Build(path)
 	if err != nil {
 		return nil, err
+	}
+	if binary.Root != "" {
+		p.run.OnBuild(binary.Root)
 	}
 	cmd := exec.Command(binary.Path, c.Args...)
 	cmd.Dir, cmd.Env = cmp.Or(c.Dir, binary.Root), append([]string{}, c.Env...) // nil would inherit
@@ -123,7 +143,7 @@ func (p *Process) startCommand(cmd *exec.Cmd, port int) error {
 		}
 	}
 	r := p.run
-	c, err := command.Start(cmd, func(line string) { r.locked(func() { r.story.Prints(p.name, line) }) }, p.exited)
+	c, err := command.Start(cmd, func(line string) { r.locked(func() { r.story.Prints(p.name, r.hide(line)) }) }, p.exited)
 	if err != nil {
 		return err
 	}

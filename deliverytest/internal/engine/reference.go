@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -65,6 +66,9 @@ type reference struct {
 	plan.Reference
 	// results holds the result at the start, and after each message.
 	results []result.Result
+	// output holds the shapes of the lines that a program has printed, and unfed is a note about the topics that it has read in vain.
+	output map[string]bool
+	unfed  string
 }
 
 // after returns the right result after the messages up to i.
@@ -114,7 +118,7 @@ func (t *Test) checkEffect(i int) error {
 	}
 	isWork := func(d result.Difference) bool { return !result.IsInbox(d.Source) }
 	writesBesideInbox := func(s step.Step) bool {
-		verb, table := verbAndTable(s)
+		verb, table := s.VerbAndTable()
 		return slices.Contains([]string{"INSERT", "UPDATE", "DELETE"}, verb) && !result.IsInbox(table)
 	}
 	what := ""
@@ -130,17 +134,16 @@ func (t *Test) checkEffect(i int) error {
 		"Ignored fields, generated IDs and recent times do not count as changes", t.Question.NameOf(i), what)
 }
 
-// verbAndTable returns the parts of the name of a statement. Both are empty for any other step.
-func verbAndTable(s step.Step) (verb, table string) {
-	if s.IsStatement() {
-		verb, table, _ = strings.Cut(s.Name, " ")
-		table, _, _ = strings.Cut(table, " ")
-	}
-	return verb, table
-}
-
 // resultOf delivers the first messages as usual, and then the others. It returns that result, or none if the service refuses that order.
 func (t *Test) resultOf(first int, others ...int) []result.Result {
+	key := fmt.Sprint(first, others)
+	if _, isKnown := t.others[key]; !isKnown {
+		t.others[key] = t.playInOrder(first, others...)
+	}
+	return t.others[key]
+}
+
+func (t *Test) playInOrder(first int, others ...int) []result.Result {
 	var got result.Result
 	_, err := t.withRun(t.template, func(r *run) (err error) {
 		if err = r.usual(0, first); err == nil {
@@ -180,18 +183,26 @@ func (t *Test) compareRuns(r *run, again reference, err error, hasSameSeed bool)
 	case err != nil:
 		return r.explain(fmt.Errorf("a second run does not go like the first: %w.\n%s", err, advice))
 	}
+	var seen [2][]result.Result
 	for i, want := range t.results {
-		if len(want.Without(t.Ignores)) == len(again.results[i].Without(t.Ignores)) { // the values of a missing row are not generated
-			t.masks.Learn(want, again.results[i])
-		}
+		seen[0], seen[1] = append(seen[0], want.Without(t.Ignores)), append(seen[1], again.results[i].Without(t.Ignores))
+	}
+	t.masks.Learn(seen[0], seen[1])
+	for _, d := range t.masks.Reordered(seen[0][len(t.Messages)], seen[1][len(t.Messages)]) {
+		t.masks.Unorder(d.Source)
 	}
 	if !hasSameSeed { // its seed may have other UUIDs and times, which are not masked
 		return nil
 	}
 	for i, want := range t.results {
 		if harms := r.diff(want, again.results[i]); len(harms) > 0 {
+			var patterns []string
+			for _, d := range slices.Concat(harms, r.diff(t.Result(), again.results[len(t.Messages)])) {
+				patterns = append(patterns, strconv.Quote(d.Pattern()))
+			}
+			slices.Sort(patterns)
 			return r.explain(fmt.Errorf("two runs end differently, so that nothing can be compared: in the second, %s.\n"+
-				"Make a random choice repeatable, or list it in Ignore. %s", harms[0].Text, advice))
+				"Make a random choice repeatable, or add to Ignore: %s\n%s", harms[0].Text, strings.Join(slices.Compact(patterns), ", "), advice))
 		}
 	}
 	return nil

@@ -67,7 +67,7 @@ func (p *Process) hurry(l *link) error {
 		l.consumer.Expire()
 	}
 	if age {
-		return p.run.age()
+		return p.run.age(anHour)
 	}
 	return nil
 }

@@ -49,6 +49,9 @@ type run struct {
 	rivals []*Process
 	// hasCrossed reports whether a process has made a step through another.
 	hasCrossed bool
+	// hasRelayed reports whether the relay of a function has done anything.
+	hasRelayed bool
+	clock      result.Clock
 	fixedPort  int
 	fault      fault.State
 	watch      idle.Watch
@@ -92,17 +95,23 @@ type subject interface {
 	checkTime(c *call, multiple time.Duration) error
 }
 
+// epoch is earlier than any time that a test can have read for its messages.
+var epoch = time.Now()
+
 // newRun returns a run on a copy of a template, or on empty servers if that is nil.
 func (t *Test) newRun(from *template) (*run, error) {
 	r := &run{Spec: t.Spec, builder: &t.builder, masks: t.masks, outdated: t.outdated, isShared: t.isShared, over: make(chan struct{})}
 	r.open, r.states, r.deduplicated = map[serverKey]step.Server{}, map[string]*state{}, map[[2]string]bool{}
 	r.changed.L, r.watch = &r.mu, idle.Watch{Habits: new(idle.Habits), Fault: &r.fault}
+	r.clock = result.Clock{Epoch: epoch, Began: time.Now()}
 	r.become(function{r}, 30*time.Second, 12)
 	if from == nil {
 		return r, nil
 	}
 	r.seed, r.ref, r.watch.IsUnacknowledged = from.seed, t.reference, t.isUnacknowledged
+	_, r.relay.Steps = r.ref.Steps()
 	if t.habits != nil {
+		r.story.Usual = r.ref.output
 		r.becomeProgram(t.habits)
 	}
 	for product, store := range from.stores {

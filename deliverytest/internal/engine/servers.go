@@ -171,14 +171,26 @@ func (r *run) close() {
 	}
 }
 
-// age lets an hour pass in the stores.
-func (r *run) age() error {
+// These are odd, so that no wrong time becomes right when it is moved by one.
+const anHour, aDay = time.Hour + 7*time.Minute + 13*time.Second, 24*time.Hour + 19*time.Minute + 37*time.Second
+
+// age lets time pass in the stores.
+func (r *run) age(by time.Duration) error {
 	r.locked(func() {
-		if r.subject.mayLease() {
-			r.story.Event(judge.Nobody, "an hour passes in the database, so that leases and backoffs end", "")
+		if r.clock.Aged = append(slices.Clip(r.clock.Aged), by); r.subject.mayLease() {
+			r.story.Event(judge.Nobody, map[time.Duration]string{anHour: "an hour", aDay: "a day"}[by]+" passes in the database, so that leases and backoffs end", "")
 		}
 	})
-	return r.eachStore(func(s step.Store) error { return s.Age(time.Hour, r.masks.GivenTimes()) })
+	fixed := r.masks.FixedTimes(time.Now().Add(-2 * aDay))
+	return r.eachStore(func(s step.Store) error { return s.Age(by, fixed) })
+}
+
+// mayHoldLongLease reports whether a day may free a row that a relay has left. In any other case, it would only set off the service's daily work.
+func (r *run) mayHoldLongLease(harms []result.Difference) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.fault.IsInRelay && !slices.Contains(r.clock.Aged, aDay) &&
+		slices.ContainsFunc(harms, func(d result.Difference) bool { return d.Kind != result.Missing && r.relay.Uses(d.Source, "") })
 }
 
 // effects holds the part of a result that is in no store.
@@ -205,21 +217,29 @@ func (r *run) snapshot() (result.Result, error) {
 	}
 	r.mu.Lock()
 	all := append(r.seed.Changes(rows), r.published...)
-	encoders := map[string]func() ([]byte, error){}
+	clock, readers := r.clock, map[string]func() (any, error){}
 	for name, s := range r.states {
-		if s.encode != nil {
-			encoders[name] = s.encode
+		if s.read != nil {
+			readers[name] = s.read
 		}
 	}
 	r.mu.Unlock()
-	for name, encode := range encoders {
-		var encoded []byte
-		if err := r.prepare("reading the state "+name, func() (err error) { encoded, err = encode(); return err }); err != nil {
+	for name, read := range readers {
+		var parts result.Result
+		err := r.prepare("reading the state "+name, func() error {
+			value, err := read()
+			if err == nil {
+				parts, err = result.Parts(result.State+name, value)
+			}
+			return err
+		})
+		if err != nil {
 			return nil, err
 		}
-		all = append(all, result.Parts(result.State+name, encoded)...)
+		all = append(all, parts...)
 	}
-	return all, r.err()
+	clock.Ended = time.Now()
+	return all.At(clock), r.err()
 }
 
 func (r *run) snapshotUnless(err error) (result.Result, error) {
@@ -234,15 +254,19 @@ func (r *run) diff(want, got result.Result) []result.Difference {
 	return r.masks.Diff(want.Without(r.Ignores), got.Without(r.Ignores))
 }
 
-func (r *run) allowance() judge.Allowance {
+func (r *run) allowance() *judge.Allowance {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return judge.Allow(&r.fault, r.relay, r.parked > 0, slices.Concat(r.Ignore, r.DeadLetters))
+	return &judge.Allowance{
+		Fault: r.fault, Relay: r.relay, Reference: r.ref.results, Ignored: slices.Concat(r.Ignore, r.DeadLetters),
+		HasDeadLetter: r.parked > 0, HasAged: len(r.clock.Aged) > 0,
+	}
 }
 
 // harms returns what keeps got from being one of want, apart from what the fault allows.
 func (r *run) harms(want []result.Result, got result.Result) []result.Difference {
-	return r.allowance().Differences(r.masks.Diff, want, got)
+	harms, _ := r.allowance().Differences(r.masks.Diff, want, got)
+	return harms
 }
 
 func (r *run) countDeadLetters() (total int, err error) {

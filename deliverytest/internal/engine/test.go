@@ -5,13 +5,14 @@
 package engine
 
 import (
-	"slices"
+	"encoding/json"
+	"net/url"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/command"
-	"github.com/deliverylint/deliverylint/deliverytest/internal/judge"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/plan"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/result"
 )
@@ -27,6 +28,10 @@ type Spec struct {
 	Ignore, DeadLetters []string
 	Timeout             time.Duration
 	Attempts            int
+	// Password is replaced in all that the code under test prints or returns. It may be empty.
+	Password string
+	// OnBuild is told the directory of the module of each program that is built.
+	OnBuild func(dir string)
 	// MustPublish is set if an earlier execution of the test has published something.
 	MustPublish bool
 	// IsPartial is set if only some outcomes will be asked for, so that no trial is played ahead.
@@ -35,6 +40,18 @@ type Spec struct {
 
 // Ignores is the [result.Filter] for Ignore.
 func (s *Spec) Ignores(source, field string) bool { return result.Patterns(s.Ignore)(source, field) }
+
+// hide returns text without the password, also in the forms that it has in a URL and in JSON.
+func (s *Spec) hide(text string) string {
+	if s.Password == "" {
+		return text
+	}
+	inJSON, _ := json.Marshal(s.Password)
+	for _, form := range []string{url.UserPassword("", s.Password).String()[1:], url.QueryEscape(s.Password), string(inJSON[1 : len(inJSON)-1]), s.Password} {
+		text = strings.ReplaceAll(text, form, "xxxxx")
+	}
+	return text
+}
 
 // A Test makes the runs for one Spec. Only one goroutine may use it.
 type Test struct {
@@ -51,15 +68,19 @@ type Test struct {
 	outdated *atomic.Pointer[run]
 	// kept holds the runs that stay open until the end of the test.
 	kept []*run
-	// swapped holds, for a message, the result if it comes before its predecessor.
-	swapped map[int][]result.Result
+	// others holds the result of each other order of messages that was tried, and isOrdered the topics whose order is known to be fixed.
+	others    map[string][]result.Result
+	isOrdered map[string]bool
+	inboxes   func() []string
+	// isRelayIdle reports whether the relay of a function has done nothing in any run so far.
+	isRelayIdle bool
 	schedule
 }
 
 // New returns a test that has made no run yet. It must be closed.
 func New(spec *Spec) *Test {
-	t := &Test{Spec: spec, outdated: new(atomic.Pointer[run]), swapped: map[int][]result.Result{}}
-	t.share = capacity / functionRuns
+	t := &Test{Spec: spec, outdated: new(atomic.Pointer[run]), others: map[string][]result.Result{}, isOrdered: map[string]bool{}}
+	t.share, t.inboxes = capacity/functionRuns, sync.OnceValue(t.findInboxes)
 	return t
 }
 
@@ -76,91 +97,22 @@ func (t *Test) Explore() (trials []*plan.Trial, notes []string, err error) {
 
 // begin makes a reference with the given function, and starts to play its trials.
 func (t *Test) begin(makeReference func() error) (trials []*plan.Trial, notes []string, err error) {
-	t.masks, t.reference = result.NewMasks(t.template.rows), reference{}
+	t.masks, t.reference = result.NewMasks(t.template.rows, strings.Join(t.Messages, "\n")), reference{}
 	if err := makeReference(); err != nil {
 		return nil, nil, err
 	}
 	t.FixedPort = t.fixedPort
-	trials, leftOut := plan.Trials(t.Question, &t.Reference)
+	trials, notes = plan.Trials(t.Question, &t.Reference)
 	t.playAhead(trials)
-	return trials, []string{leftOut}, nil
-}
-
-// A playing is an outcome, with what it takes to compare it again.
-type playing struct {
-	judge.Outcome
-	got       result.Result
-	allowance judge.Allowance
-	hasSequel bool
-	ended     time.Time
-}
-
-// play returns nil if the trial would only repeat another.
-func (t *Test) play(trial *plan.Trial) *playing {
-	if trial.Shorter != nil {
-		if once := t.played[trial.Shorter](); once.Err == nil && !once.hasSequel {
-			return nil
-		}
-	}
-	o := new(playing)
-	r, err := t.withRun(t.template, func(r *run) (err error) {
-		r.fault.Fault = trial.Fault
-		o.Want, err = plays[trial.Play](r, trial.Messages)
-		o.got, err = r.snapshotUnless(err)
-		o.allowance = r.allowance()
-		return err
-	})
-	o.Err, o.ended, o.allowance.InboxRows = err, time.Now(), trial.Play == plan.ComeLate
-	if r == nil {
-		return o
-	}
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	o.Story, o.hasSequel, o.IsSwallowed, o.IsStranded = r.story, r.fault.HasSequel, r.fault.IsSwallowed(), r.watch.IsStranded
-	if err == nil && r.fault.Kind != nil && !r.fault.IsHit() {
-		o.Err = &judge.Problem{Kind: judge.Unreached, Text: r.fault.Missed()}
-	}
-	return o
-}
-
-// Outcome returns what has come of a trial, or nil if that would only repeat another.
-// Before it reports a difference, it makes the further runs that may explain it.
-func (t *Test) Outcome(trial *plan.Trial) (*judge.Outcome, error) {
-	o := t.played[trial]()
-	if o == nil {
-		return nil, nil
-	}
-	differs := func() bool {
-		if o.Err == nil {
-			o.Differences = o.allowance.Differences(t.masks.Diff, o.Want, o.got)
-		}
-		return len(o.Differences) > 0
-	}
-	if !differs() {
-		return &o.Outcome, nil
-	}
-	if j := trial.Swap; j > 0 {
-		if _, isKnown := t.swapped[j]; !isKnown {
-			t.swapped[j] = t.resultOf(j-1, j, j-1)
-		}
-		o.Want = slices.Concat(o.Want, t.swapped[j])
-	}
-	// A value from a coarse clock can be equal in two runs, and differ in a later one. A still later run then shows it.
-	if differs() && t.learned.Before(o.ended) {
-		if err := t.learn(t.template); err != nil {
-			return nil, err
-		}
-		differs()
-	}
-	return &o.Outcome, nil
+	return trials, append(notes, t.unfed), nil
 }
 
 // Result returns the undisturbed result.
 func (t *Test) Result() result.Result { return t.results[len(t.Messages)] }
 
-// Record returns the recorded form of a result.
-func (t *Test) Record(r result.Result) *result.File {
-	return t.masks.Record(r, t.template.rows, t.Ignores, strings.Join(t.Messages, "\n"))
+// Recorder returns what compares a result with a recorded file.
+func (t *Test) Recorder() result.Recorder {
+	return result.Recorder{Masks: t.masks, Seed: t.template.rows, Ignored: t.Ignores}
 }
 
 // LearnSetup runs Setup again, and masks the values that it generates. They are the same in all runs of a test, but not in the next test.
@@ -178,6 +130,9 @@ func (t *Test) Finish() error {
 	r := t.first
 	if r.stopAll(); r.err() != nil {
 		return r.explain(r.err())
+	}
+	if t.isRelayIdle && !t.IsPartial {
+		return r.explain(errIdleRelay)
 	}
 	if r.outdated.Load() != r {
 		return nil

@@ -21,7 +21,7 @@ var (
 		Fits: hasAnswer, Before: step.Fail,
 	}
 	Outage = &Kind{
-		Name: "outage", When: "%[2]s goes down at %[1]s", Remark: "FAILS",
+		Name: "outage", When: "%[2]s refuses each step from %[1]s on", Remark: "FAILS",
 		Fits: func(s step.Step) bool { return holdsWork(s) && hasAnswer(s) }, Before: step.Fail, Then: KeepFailing,
 	}
 	BrokerRestart = &Kind{

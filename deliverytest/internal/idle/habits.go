@@ -36,6 +36,9 @@ type usage struct {
 	finding    finding
 	// isSlowPoll is set for a routine that a run must wait for, whatever its period.
 	isSlowPoll bool
+	// futile counts how often in a row it has had the same answer as a step, and futileSince is the first of those times.
+	futile      int
+	futileSince time.Time
 }
 
 // A finding is what the answers to a routine have shown.
@@ -49,6 +52,8 @@ const (
 )
 
 func (u usage) isRelay() bool { return u.role == routine && u.finding == relay }
+
+func (u usage) isFrequent() bool { return u.count > 1 && u.period < 2*ShortPeriod }
 
 // mayFindWork reports whether u is the poll of a relay, or may turn out to be.
 func (u usage) mayFindWork() bool { return u.isRelay() || u.role == routine && u.finding == changed }
@@ -127,6 +132,16 @@ func (h *Habits) IsPolled(table string) bool {
 	return h.has(func(u usage) bool { return u.isRelay() && strings.HasSuffix(u.name, " "+table) })
 }
 
+// Routines returns the statements that a program makes while it is idle.
+func (h *Habits) Routines() (steps []step.Step) {
+	for shape, u := range h.shapes {
+		if u.role == routine {
+			steps = append(steps, step.Step{Kind: step.Poll, Name: u.name, Shape: shape})
+		}
+	}
+	return steps
+}
+
 // polls returns the shapes that must come round before a program is at rest, in order.
 func (h *Habits) polls() (shapes []string) {
 	hasRelay := h.has(usage.isRelay)
@@ -135,8 +150,10 @@ func (h *Habits) polls() (shapes []string) {
 		case u.role != routine:
 		case u.mayFindWork():
 			shapes = append(shapes, shape)
+		case u.isFrequent() && strings.HasPrefix(u.name, "DELETE "): // the result would depend on whether it has come
+			shapes = append(shapes, shape)
 		case hasRelay: // the others check its health, or are parts of the same round
-		case u.isSlowPoll, u.readsOutbox(), u.count > 1 && u.period < 2*ShortPeriod: // it may find work after a fault
+		case u.isSlowPoll, u.readsOutbox(), u.isFrequent(): // it may find work after a fault
 			shapes = append(shapes, shape)
 		}
 	}

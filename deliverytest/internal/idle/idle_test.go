@@ -234,6 +234,7 @@ func TestPollsWithoutWork(t *testing.T) {
 		{usage{name: "SELECT a", count: 1}, false, false},
 		{usage{name: "SELECT outbox", count: 2, period: time.Minute}, true, true},
 		{usage{name: "DELETE outbox", count: 2, period: time.Minute}, false, false},
+		{usage{name: "DELETE outbox", count: 2, period: time.Second}, true, false},
 	} {
 		test.usage.role = routine
 		if h := (&Habits{shapes: map[string]usage{"": test.usage}}); h.HasPoll() != test.isAwaited || h.MayRelay() != test.isRelay {
@@ -292,6 +293,22 @@ func TestSkippedLoop(t *testing.T) {
 	}
 	if got, want := l.Conclude(0, p.now).String(), "the poll SELECT jobs, which comes every 5s"; got != want {
 		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestLoopThatStartsLate(t *testing.T) {
+	for _, isAcknowledged := range []bool{true, false} { // before that, its handler may be waiting for something
+		p := learning(t)
+		if p.gets(); isAcknowledged {
+			p.Work.Add(step.Step{Kind: step.Ack, Name: step.Acknowledgement})
+		}
+		for range 4 {
+			p.does(poll, 0)
+			p.sleeps(time.Second)
+		}
+		if l := p.watch.Learner; (l.Late != nil) != isAcknowledged || isAcknowledged && len(l.Conclude(l.Window(p.now), p.now).Routines()) != 1 {
+			t.Errorf("acknowledged %v: got %+v", isAcknowledged, l)
+		}
 	}
 }
 

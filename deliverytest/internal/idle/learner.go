@@ -33,6 +33,8 @@ type Learner struct {
 	skipped map[string]bool
 	// rested is the time of the last step before the run has last ended a message.
 	rested time.Time
+	// hasLateLoop reports whether a loop has begun only after the program was watched.
+	hasLateLoop bool
 }
 
 // A LateWork is something that a program has done when it seemed to be at rest.
@@ -91,6 +93,10 @@ func (l *Learner) sees(t *Tracker, s step.Step, now time.Time) {
 // seesAnswer records the answer to a statement that has succeeded.
 func (l *Learner) seesAnswer(t *Tracker, s step.Step, a step.Answer, now time.Time) {
 	u := l.shapes[s.Shape]
+	if u.role == inWork && u.isLoop(t, s, a, now) {
+		u.role, u.isSlowPoll, u.idle, l.hasLateLoop = routine, true, &a, true
+		l.noteLate(s, now)
+	}
 	u.latest = &a
 	if u.idle == nil || t.Work == nil {
 		u.idle = &a
@@ -113,6 +119,16 @@ func (l *Learner) seesAnswer(t *Tracker, s step.Step, a step.Answer, now time.Ti
 			l.noteLate(s, now)
 		}
 	}
+}
+
+// isLoop is told the answer to a step. It reports whether that goes on without an effect, long after the acknowledgement.
+// It then belongs to a loop that has started late, as on a busy machine.
+func (u *usage) isLoop(t *Tracker, s step.Step, a step.Answer, now time.Time) bool {
+	isSame := u.latest != nil && a.Rows == u.latest.Rows && a.Digest == u.latest.Digest && (a.Rows == 0 || s.Kind == step.Query)
+	if u.futile++; !isSame || t.Phase != Working || t.Work.Counts[step.Acknowledgement] == 0 {
+		u.futile, u.futileSince = 0, now
+	}
+	return u.futile >= 2 && now.Sub(u.futileSince) > 2*ShortPeriod
 }
 
 // isAfterWork reports whether the process is taken to be done with a message.
@@ -158,14 +174,14 @@ func (l *Learner) Window(now time.Time) time.Duration {
 	return now.Sub(l.began)*5/4 + ShortPeriod
 }
 
-// hasSkippedLoop reports whether a loop that was not waited for has found work.
+// hasSkippedLoop reports whether a loop that was not waited for has found work, or has begun late.
 func (l *Learner) hasSkippedLoop() bool {
 	for shape, isSkipped := range l.skipped {
 		if isSkipped && l.shapes[shape].mayFindWork() {
 			return true
 		}
 	}
-	return false
+	return l.hasLateLoop
 }
 
 // Conclude returns the habits that explain the late work, given the window and the time at which the last one has begun.

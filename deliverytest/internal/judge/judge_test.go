@@ -19,13 +19,20 @@ type run struct {
 	*Outcome
 }
 
-// at returns a run that has the named differences.
+// at returns a run that has the named differences. One that ends with a sign is a number that is too high or too low.
 func at(check string, kind *fault.Kind, step string, differences ...string) run {
 	r := run{&plan.Trial{Check: check, When: "WHEN", Fault: fault.Fault{Kind: kind, Step: step}}, new(Outcome)}
 	for _, name := range differences {
 		d := result.Difference{Name: name, Text: name}
-		if strings.HasPrefix(name, "copies of ") {
+		switch {
+		case strings.HasPrefix(name, "copies of "):
 			d.Kind = result.Copy
+		case strings.HasPrefix(name, "extra "):
+			d.Kind = result.Extra
+		case strings.HasSuffix(name, "+"):
+			d.Name, d.Is, d.Should = name[:len(name)-1], "2", "1"
+		case strings.HasSuffix(name, "-"):
+			d.Name, d.Is, d.Should = name[:len(name)-1], "0", "1"
 		}
 		r.Differences = append(r.Differences, d)
 	}
@@ -54,50 +61,82 @@ func accepting(names ...string) *Judge {
 	return j
 }
 
-// Users store these names. Each run must also pass with what it suggests.
-func TestSuggestions(t *testing.T) {
-	suggestion := regexp.MustCompile(`\.Accept\("(.*?)", "REASON"\)`)
-	for _, test := range []struct {
-		earlier   []run
-		run       run
-		acksEarly bool
-		want      string
-	}{
-		{run: duplicate("a.n", "extra b"), want: "duplicate: a.n; duplicate: extra b"},
-		{run: duplicate("copies of t"), want: "copies of t"},
-		{run: duplicate(), acksEarly: true, want: "early acknowledgement"},
-		{run: crash("COMMIT", "missing a"), want: "crash at COMMIT"},
-		{run: crash("COMMIT", "copies of t"), want: "copies of t"},
-		{run: race("COMMIT", "a.n"), want: "race: a.n"},
-		{run: at("race", fault.Hold, "UPDATE a", "a.n", "b.n"), want: "race within UPDATE a"},
-
-		{earlier: []run{race("UPDATE a", "a.n")}, run: race("COMMIT", "a.n", "b.n"), want: "race"},
-		{earlier: []run{crash("COMMIT", "missing a")}, run: fails("COMMIT", "missing a"), want: "fault at COMMIT"},
-		{earlier: []run{crash("BEGIN", "missing a")}, run: fails("COMMIT", "missing a"), want: "failure at COMMIT"},
-		{earlier: []run{fails("BEGIN", "missing a").swallowed()}, run: fails("COMMIT", "missing a").swallowed(), want: "ignored errors"},
-
-		{run: duplicate().with(Unacknowledged), want: "duplicate: no acknowledgement"},
-		{run: duplicate().with(Undeliverable), want: "duplicate: dead letter"},
-		{run: duplicate().with(Panicked), want: "duplicate: panic"},
-		{run: duplicate().with(Exited), want: "duplicate: exit"},
-		{run: crash("COMMIT").with(TimedOut), want: "crash: timeout"},
-		{run: crash("COMMIT").with(Unreached), want: "crash: unreached step"},
-	} {
-		j := &Judge{AcksEarly: test.acksEarly}
-		for _, r := range test.earlier {
-			j.Decide(r.Trial, r.Outcome, "")
+// decide returns the number of runs that fail.
+func decide(j *Judge, runs []run) (failures int) {
+	for _, r := range runs {
+		if j.Decide(r.Trial, r.Outcome, "PATTERN").Failure != "" {
+			failures++
 		}
+	}
+	return failures
+}
+
+// Users store these names. The runs must also pass with what is suggested.
+func TestCauses(t *testing.T) {
+	suggestion := regexp.MustCompile(`\.Accept\("(.*?)", "REASON"\)`)
+	half := func(r run) run { r.Want = make([]result.Result, 2); return r }
+	for _, test := range []struct {
+		runs      []run
+		acksEarly bool
+		// want has a line for each cause.
+		want []string
+	}{
+		{runs: []run{duplicate("a.n+", "extra b")}, want: []string{"duplicate: a.n too high, extra b"}},
+		{runs: []run{duplicate("extra b"), crash("COMMIT", "extra b"), race("COMMIT", "extra b")}, want: []string{"redelivery, race: extra b"}},
+		{runs: []run{duplicate("extra b"), crash("COMMIT", "extra b", "a.n-")}, want: []string{"redelivery: extra b", "crash: a.n too low"}},
+		{runs: []run{crash("COMMIT", "copies of t"), at("duplicate race", fault.Pause, "COMMIT", "copies of t")}, want: []string{"crash, duplicate race: copies of t"}},
+		{runs: []run{crash("BEGIN", "missing a", "missing b"), fails("COMMIT", "missing b")}, want: []string{"crash: missing a; fault: missing b"}},
+		{runs: []run{crash("BEGIN", "missing a"), crash("COMMIT", "missing b")}, want: []string{"crash: missing a", "crash: missing b"}},
+		{runs: []run{half(crash("BEGIN", "extra a")), half(crash("COMMIT", "missing b"))}, want: []string{"crash: extra a, missing b"}},
+		{runs: []run{fails("BEGIN", "missing a").swallowed(), fails("COMMIT", "missing b").swallowed()}, want: []string{"failure: missing a, missing b"}},
+		{runs: []run{crash("COMMIT", "a.n-"), race("COMMIT", "a.n-")}, want: []string{"crash: a.n too low", "race: a.n too low"}},
+		{runs: []run{at("duplicate race", fault.Pause, "COMMIT", "a.n+", "extra b"), fails("COMMIT", "a.n+")}, want: []string{"duplicate race: a.n too high, extra b", "failure: a.n too high"}},
+		{runs: []run{at("duplicate race", fault.Pause, "COMMIT", "a.n+"), fails("COMMIT", "a.n+")}, want: []string{"duplicate race, failure: a.n too high"}},
+		{runs: []run{crash("publish t", "missing t"), at("no queue", fault.NoQueue, "publish t", "missing t")}, want: []string{"crash: missing t", "no queue: missing t"}},
+		{runs: []run{duplicate(), at("order", nil, "")}, acksEarly: true, want: []string{"early acknowledgement"}},
+
+		{runs: []run{duplicate().with(Unacknowledged)}, want: []string{"duplicate: no acknowledgement"}},
+		{runs: []run{duplicate().with(Undeliverable)}, want: []string{"duplicate: dead letter"}},
+		{runs: []run{duplicate().with(Panicked)}, want: []string{"duplicate: panic"}},
+		{runs: []run{duplicate().with(Exited)}, want: []string{"duplicate: exit"}},
+		{runs: []run{crash("COMMIT").with(Unreached)}, want: []string{"crash: unreached step"}},
+	} {
+		j := &Judge{Question: plan.Requests, AcksEarly: test.acksEarly}
+		decide(j, test.runs)
 		var got []string
-		for _, m := range suggestion.FindAllStringSubmatch(j.Decide(test.run.Trial, test.run.Outcome, "").Failure, -1) {
+		for _, m := range suggestion.FindAllStringSubmatch(strings.Join(j.Causes(), "\n"), -1) {
 			got = append(got, m[1])
 		}
-		if strings.Join(got, "; ") != test.want {
-			t.Errorf("got %q, want %s", got, test.want)
+		if !slices.Equal(got, test.want) {
+			t.Errorf("got %q, want %q", got, test.want)
 		}
 		j = accepting(got...)
-		j.AcksEarly = test.acksEarly
-		if v := j.Decide(test.run.Trial, test.run.Outcome, ""); v.Failure != "" || len(v.Accepted) != len(got) || j.Unneeded() != nil {
-			t.Errorf("with %q accepted, got %+v and %v", got, v, j.Unneeded())
+		if j.AcksEarly = test.acksEarly; decide(j, test.runs) > 0 || j.Unneeded() != nil {
+			t.Errorf("with %q accepted, got %q and %v", got, j.Causes(), j.Unneeded())
+		}
+	}
+}
+
+func TestAdvice(t *testing.T) {
+	changed := func(source, field, is, should string) run {
+		r := crash("COMMIT")
+		r.Differences = []result.Difference{{Source: source, Field: field, Is: is, Should: should, Name: source + "." + field}}
+		return r
+	}
+	for _, test := range []struct {
+		run  run
+		want string
+	}{
+		{crash("COMMIT").with(TimedOut), "-run 'PATTERN'"},
+		{changed("tokens", "last_seen_at", `"<now>"`, "null"), `'PATTERN'` + "\n" + `If that only records a time of last use, add to Ignore: "tokens.last_seen_at"`},
+		{changed("orders", "paid_at", "null", `"<now>"`), `.Accept("crash: orders.paid_at", "REASON")`},
+		{changed("a", "until", `"<now+60d>"`, `"<now+30d>"`), `"crash: a.until too late", "REASON")`},
+		{changed("a", "until", `"2041-01-01"`, `"2041-01-31"`), `"crash: a.until too early", "REASON")`},
+		{changed("inbox", "attempts", "2", "1"), `add to Ignore instead: "inbox.attempts"`},
+	} {
+		j := new(Judge)
+		if decide(j, []run{test.run}); !strings.HasSuffix(j.Causes()[0], test.want) {
+			t.Errorf("got\n%s\nwant the end %s", j.Causes()[0], test.want)
 		}
 	}
 }
@@ -118,6 +157,20 @@ func TestAcceptances(t *testing.T) {
 		{"ignored errors", fails("COMMIT", "missing a"), false},
 		{"race", at("duplicate race", fault.Pause, "COMMIT", "a.n"), false},
 		{"crash at COMMIT", crash("COMMIT").with(Misuse), false},
+		{"redelivery: a.n too high", crash("COMMIT", "a.n-"), false},
+		{"crash, duplicate race: copies of t", duplicate("copies of t"), false},
+		{"crash: missing a; fault: missing b", fails("COMMIT", "missing a"), false},
+
+		// No failure prints these, but tests store them.
+		{"duplicate: a.n", duplicate("a.n+"), true},
+		{"copies of t", duplicate("copies of t"), true},
+		{"crash at COMMIT", crash("COMMIT", "missing a", "missing b"), true},
+		{"fault at COMMIT", fails("COMMIT", "missing a"), true},
+		{"fault at COMMIT", race("COMMIT", "missing a"), false},
+		{"race within UPDATE a", at("race", fault.Hold, "UPDATE a", "a.n", "b.n"), true},
+		{"race", race("COMMIT", "a.n"), true},
+		{"ignored errors", fails("COMMIT", "missing a").swallowed(), true},
+		{"crash: timeout", crash("COMMIT").with(TimedOut), true},
 	} {
 		if v := accepting(test.accepted).Decide(test.run.Trial, test.run.Outcome, ""); (v.Failure == "") != test.passes {
 			t.Errorf("%s with %q accepted: got %+v", test.run.Label(), test.accepted, v)
@@ -142,80 +195,25 @@ func TestOtherErrorIsMisuse(t *testing.T) {
 }
 
 func TestReport(t *testing.T) {
-	j, r := &Judge{Question: plan.Requests}, crash("COMMIT", "extra a", "missing b")
-	r.Want, r.IsStranded = make([]result.Result, 2), true
+	j, r := &Judge{Question: plan.Requests, Locate: func(string) string { return "a.go:7" }}, crash("COMMIT", "extra a", "missing b")
+	r.Want, r.IsStranded, r.Excuses = make([]result.Result, 2), true, []string{"copies of t"}
 	r.Story.Step("A", "COMMIT", "CRASHES")
-	const harms, end = "if WHEN, extra a\nand missing b\n", "To repeat this run: go test -run 'PATTERN'\nIf this is intended: .Accept(\"crash at COMMIT\", \"REASON\")"
-	for _, want := range []string{
-		harms + "The request has neither all of its effects nor none.\nThe relay has left a row unfinished. If a slower loop frees it, raise Timeout.\n" +
-			"What happened (each letter is a process):\n  A     COMMIT   <-- CRASHES\n" + end + "\nIf what is extra is a dead letter or a log, list it in DeadLetters or Ignore.",
-		harms + end, // the same harms get no second story
-	} {
-		if got := j.Decide(r.Trial, r.Outcome, "PATTERN").Failure; got != want {
-			t.Errorf("got\n%s\nwant\n%s", got, want)
-		}
+	decide(j, []run{crash("BEGIN", "extra a"), r})
+	const want = `if WHEN, extra a
+and missing b
+The request has neither all of its effects nor none.
+The relay has left a row unfinished. If a slower loop frees it, raise Timeout.
+What happened (each letter is a process):
+  A     COMMIT  [a.go:7]   <-- CRASHES
+This cause fails 2 runs.
+To repeat this run: go test -run 'PATTERN'
+If this is intended: .Accept("crash: extra a, missing b", "REASON")
+If what is extra is a dead letter or a log, list it in DeadLetters or Ignore.`
+	if got := j.Causes(); len(got) != 1 || got[0] != want || j.Excused() != "excused copies of t" {
+		t.Errorf("got %q, and\n%s", j.Excused(), strings.Join(got, "\n"))
 	}
-	r = duplicate(strings.Split("abcdefghijklm", "")...)
-	if got := j.Decide(r.Trial, r.Outcome, "").Failure; !strings.Contains(got, "and j\nand 3 more differences\nWhat") {
+	r = duplicate(strings.Split("abcde", "")...)
+	if got := j.Decide(r.Trial, r.Outcome, "").Failure; got != "if WHEN, a\nand b\nand c\nand 2 more" {
 		t.Errorf("got\n%s", got)
 	}
-}
-
-func TestAllowance(t *testing.T) {
-	entry := func(source, field, value string) result.Entry {
-		return result.Entry{Source: source, Row: result.Row{"id": "7", field: value}}
-	}
-	row, event := entry("orders", "n", "1"), entry("publish:t", "body", "1")
-	right, copied := result.Result{row, event}, result.Result{row, event, event}
-	counted := result.Result{row, event, entry("attempts", "n", "1")}
-	state := func(kind *fault.Kind, isInRelay bool) fault.State {
-		return fault.State{Fault: fault.Fault{Kind: kind}, Phase: fault.Active, IsInRelay: isInRelay}
-	}
-	concurrent := Relay{IsConcurrent: true, Topics: []string{"t"}}
-	for _, test := range []struct {
-		name                     string
-		fault                    fault.State
-		relay                    Relay
-		hasDeadLetter, inboxRows bool
-		ignored                  []string
-		got                      result.Result
-		want                     string
-	}{
-		{name: "a copy without a fault", relay: concurrent, got: copied, want: "copies of t"},
-		{name: "a copy after a relay's crash", fault: state(fault.Crash, true), got: copied},
-		{name: "a copy after a function's crash", fault: state(fault.Crash, false), got: copied, want: "copies of t"},
-		{name: "a copy after a program's crash", fault: state(fault.Crash, false), relay: concurrent, got: copied},
-		{name: "a copy from a program without a relay", fault: state(fault.Crash, false), relay: Relay{IsConcurrent: true}, got: copied, want: "copies of t"},
-		{name: "a copy on another topic", fault: state(fault.Crash, false), relay: Relay{IsConcurrent: true, Topics: []string{"u"}}, got: copied, want: "copies of t"},
-		{name: "a copy from a rival", fault: state(fault.Pause, true), relay: Relay{IsConcurrent: true, HasRivalPublished: true}, got: copied, want: "copies of t"},
-		{name: "a copy after a lapsed claim", fault: state(fault.Pause, true), relay: Relay{IsConcurrent: true, HasRivalPublished: true, HasLapsed: true}, got: copied},
-		{name: "a copy from the paused relay", fault: state(fault.Pause, true), relay: concurrent, got: copied},
-		{name: "a lost event", fault: state(fault.Failure, true), got: result.Result{row}, want: "missing publish:t"},
-		{name: "a parked event", fault: state(fault.Failure, true), hasDeadLetter: true, got: result.Result{row}},
-		{name: "attempts after a fault", fault: state(fault.Failure, false), got: counted},
-		{name: "attempts without one", got: counted, want: "extra attempts"},
-		{name: "an ignored table", ignored: []string{"att*"}, got: counted},
-		{name: "a late message is recorded", inboxRows: true, got: append(right[:2:2], entry("inbox", "id", "1"))},
-		{name: "a late message has an effect", inboxRows: true, got: result.Result{entry("orders", "n", "2"), event}, want: "orders.n"},
-	} {
-		a := Allow(&test.fault, test.relay, test.hasDeadLetter, test.ignored)
-		a.InboxRows = test.inboxRows
-		if got := names(a.Differences(result.NewMasks(nil).Diff, []result.Result{right}, test.got)); got != test.want {
-			t.Errorf("%s: got %q, want %q", test.name, got, test.want)
-		}
-	}
-	// Of two results that are equally near, the one that names the event is the clearer.
-	for _, want := range [][]result.Result{{right, nil}, {nil, right}} {
-		if got := names(Allowance{}.Differences(result.NewMasks(nil).Diff, want, result.Result{row})); got != "missing publish:t" {
-			t.Errorf("got %q", got)
-		}
-	}
-}
-
-func names(differences []result.Difference) string {
-	var all []string
-	for _, d := range differences {
-		all = append(all, d.Name)
-	}
-	return strings.Join(slices.Compact(all), "; ")
 }

@@ -15,50 +15,62 @@ type Story struct {
 	lines []line
 	// IsBrief leaves out the steps, while the run does what the undisturbed one does.
 	IsBrief bool
-	// output holds the last lines that programs have printed.
-	output []string
+	// Usual holds the shapes of the lines that an undisturbed run prints. They explain nothing, and are left out.
+	Usual map[string]bool
+	// Printed holds the shapes of all other lines, and output the last of them.
+	Printed map[string]bool
+	output  []string
 	// traced is the last process that has printed the stacks of its goroutines.
 	traced string
 }
 
 type line struct {
 	process, text, remark string
+	isStep                bool
 	count                 int
 }
 
 // Nobody stands for the process of an event that has none.
 const Nobody = " "
 
-// Event adds a line. It counts a line that repeats the last one.
-func (s *Story) Event(p, text, remark string) {
-	if n := len(s.lines); n > 0 && s.lines[n-1] == (line{p, text, remark, s.lines[n-1].count}) {
+// Event adds a line.
+func (s *Story) Event(p, text, remark string) { s.add(line{process: p, text: text, remark: remark}) }
+
+// add counts a line that repeats the last one.
+func (s *Story) add(l line) {
+	if n := len(s.lines); n > 0 && s.lines[n-1] == (line{l.process, l.text, l.remark, l.isStep, s.lines[n-1].count}) {
 		s.lines[n-1].count++
 	} else {
-		s.lines = append(s.lines, line{p, text, remark, 1})
+		l.count = 1
+		s.lines = append(s.lines, l)
 	}
 }
+
+// Beside starts the text of a step outside the transaction that its process has open.
+const Beside = "on another connection: "
 
 // Step adds a line for a step, and returns the index of the last line.
 func (s *Story) Step(p, text, remark string) int {
 	if !s.IsBrief || remark != "" {
-		s.Event(p, "    "+result.Short(text), remark)
+		s.add(line{process: p, text: text, remark: remark, isStep: true})
 	}
 	return len(s.lines) - 1
 }
 
 // LastLine returns the text of the last line, which must exist.
-func (s *Story) LastLine() string { return strings.TrimSpace(s.lines[len(s.lines)-1].text) }
+func (s *Story) LastLine() string { return result.Short(s.lines[len(s.lines)-1].text) }
 
 // Crashes is told that p ends, after the step with the given index has hung.
 func (s *Story) Crashes(p string, index int) {
 	if len(s.lines) > index+1 {
 		s.lines[index].remark = "HANGS"
-		s.Event(p, "    (still without an answer to that)", "the process CRASHES")
+		s.Event(p, "still has no answer to the step that hangs", "the process CRASHES")
 	}
 }
 
 var (
 	colors       = regexp.MustCompile(`\x1b\[[0-9;]*[a-zA-Z]`)
+	numbered     = regexp.MustCompile(`[\w.-]*\d[\w.-]*`)
 	traceHeading = regexp.MustCompile(`^goroutine \d+ .*:$`)
 )
 
@@ -71,9 +83,15 @@ func (s *Story) Prints(p, text string) {
 		}
 		return c
 	}, colors.ReplaceAllString(text, ""))
-	if text = strings.TrimSpace(text); text == "" {
+	text = strings.TrimSpace(text)
+	shape := numbered.ReplaceAllString(text, "")
+	if text == "" || s.Usual[shape] {
 		return
 	}
+	if s.Printed == nil {
+		s.Printed = map[string]bool{}
+	}
+	s.Printed[shape] = true
 	// The stacks of a panic would push its message out.
 	if s.traced == p {
 		return
@@ -110,8 +128,11 @@ func (s *Story) Explain(err error) error {
 	return fmt.Errorf("with nothing disturbed, %w.\nWhat happened:\n%s", err, s)
 }
 
-// String returns the lines. Of a long story, it keeps those around each remark, and both ends.
-func (s Story) String() string {
+func (s Story) String() string { return s.Located(nil) }
+
+// Located returns the lines, each step with the source line that locate knows for its text.
+// Of a long story, it keeps those around each remark, and both ends.
+func (s Story) Located(locate func(text string) string) string {
 	const context = 20
 	isShown := make([]bool, len(s.lines))
 	for i, l := range s.lines {
@@ -129,17 +150,28 @@ func (s Story) String() string {
 			}
 			continue
 		}
-		fmt.Fprintf(&b, "  %s %s", l.process, strings.ReplaceAll(l.text, "\n", " "))
+		text := l.text
+		if l.isStep {
+			text = "    " + result.Short(text)
+		}
+		fmt.Fprintf(&b, "  %s %s", l.process, strings.ReplaceAll(text, "\n", " "))
 		if l.count > 1 {
 			fmt.Fprintf(&b, " (%d times)", l.count)
+		}
+		if text := strings.TrimPrefix(l.text, Beside); l.isStep && locate != nil && locate(text) != "" {
+			b.WriteString("  [" + locate(text) + "]")
 		}
 		if l.remark != "" {
 			b.WriteString("   <-- " + l.remark)
 		}
 		b.WriteString("\n")
 	}
+	heading := "The last output of the program:"
+	if s.Usual != nil {
+		heading = "The program prints this only here:"
+	}
 	if len(s.output) > 0 {
-		b.WriteString("The last output of the program:\n  " + strings.Join(s.output, "\n  ") + "\n")
+		b.WriteString(heading + "\n  " + strings.Join(s.output, "\n  ") + "\n")
 	}
 	return b.String()
 }

@@ -29,7 +29,14 @@ func TestStory(t *testing.T) {
 			line := s.Step("A", "COMMIT", "CRASHES")
 			s.Event("A", "answers", "")
 			s.Crashes("A", line)
-		}, "  A     COMMIT   <-- HANGS\n  A answers\n  A     (still without an answer to that)   <-- the process CRASHES\n"},
+		}, "  A     COMMIT   <-- HANGS\n  A answers\n  A still has no answer to the step that hangs   <-- the process CRASHES\n"},
+		{"usual output is left out", func(s *Story) {
+			var undisturbed Story
+			undisturbed.Prints("A", "10:00:01 handles m1")
+			s.Usual = undisturbed.Printed
+			s.Prints("A", "10:00:07 handles m2")
+			s.Prints("A", "gives up")
+		}, "The program prints this only here:\n  A gives up\n"},
 		{"output has no colors and no stacks", func(s *Story) {
 			for _, line := range []string{"\x1b[31mpanic:\tno\x1b[0m", " ", "goroutine 1 [running]:", "main.main()"} {
 				s.Prints("A", line)

@@ -98,11 +98,12 @@ func TestTrials(t *testing.T) {
 		{name: "a program has each fault once, and one key stays in order", question: Messages, ref: program(2, &step.Delivery{Log: "t", Key: "k"}, "SELECT a", "UPDATE a", ack), want: `
 			1/duplicate; 1/late duplicate; 1/duplicate race at UPDATE a; 1/duplicate race within UPDATE a; 2/duplicate
 			1/crash at SELECT a; 1/failure at SELECT a; 1/outage at SELECT a; 1/crash at UPDATE a; 1/failure at UPDATE a
-			1/crash at acknowledgement; 1/overtaking at SELECT a`},
+			1/crash at acknowledgement; 1/overtaking at SELECT a`, note: "message 2 is handled just as message 1 is, which gets the faults for both"},
 		{name: "the relay of a program", question: Requests, ref: program(2, nil, ack, "poll SELECT statistics", "poll SELECT outbox", "publish t", "acknowledgement of t"), want: `
 			request 1/failure at poll SELECT outbox
 			request 1/crash at publish t; request 1/failure at publish t; request 1/outage at publish t
-			request 1/crash at acknowledgement of t; request 1/overtaking at publish t; request 1/two relays at publish t`},
+			request 1/crash at acknowledgement of t; request 1/overtaking at publish t; request 1/two relays at publish t`,
+			note: "request 2 is handled just as request 1 is, which gets the faults for both"},
 		{name: "an early acknowledgement", question: Messages, ref: program(1, &step.Delivery{}, ack, "UPDATE a"), want: `
 			1/crash at UPDATE a; 1/failure at UPDATE a; 1/outage at UPDATE a; 1/crash at acknowledgement; 1/duplicate`,
 			note: `the program acknowledges before its work, so that nothing shows when a replica is done. These races are left out: "duplicate race"`},
@@ -111,7 +112,8 @@ func TestTrials(t *testing.T) {
 			note: `the program has the fixed port 8080, so that one process runs at a time. These races are left out: "duplicate race"`},
 	} {
 		var got, want []string
-		trials, note := Trials(test.question, test.ref)
+		trials, notes := Trials(test.question, test.ref)
+		note := strings.Join(notes, "; ")
 		for _, trial := range trials {
 			if got = append(got, strings.TrimPrefix(trial.Name(), "message ")); strings.Contains(trial.When, "%!") {
 				t.Errorf("%s: %s has the clause %q", test.name, trial.Name(), trial.When)
@@ -126,12 +128,27 @@ func TestTrials(t *testing.T) {
 	}
 }
 
+func TestSecondHandler(t *testing.T) {
+	for name, change := range map[string]func(*Work){
+		"another topic":     func(w *Work) { w.Delivery = &step.Delivery{Topic: "debits"} },
+		"another statement": func(w *Work) { w.Handler[0].Shape += " WHERE b" },
+		"no transaction":    func(w *Work) { w.Handler[0].CommitsItself = true },
+	} {
+		ref := program(2, &step.Delivery{Topic: "credits"}, "SELECT a", step.Acknowledgement)
+		change(&ref.Works[1])
+		trials, notes := Trials(Messages, ref)
+		if notes != nil || !slices.ContainsFunc(trials, func(t *Trial) bool { return t.Name() == "message 2/crash at SELECT a" && t.KeepsOrder() }) {
+			t.Errorf("with %s, the second message gets no crash; the notes are %q", name, notes)
+		}
+	}
+}
+
 func TestOutages(t *testing.T) {
 	outage := func(ref *Reference) *Trial {
 		trials, _ := Trials(Requests, ref)
 		return trials[slices.IndexFunc(trials, func(t *Trial) bool { return t.Check == "outage" })]
 	}
-	if got := outage(function(1, []string{"SELECT a"})); got.IsLong || got.Shorter.Label() != "failure at SELECT a" || got.When != "the database goes down at SELECT a" {
+	if got := outage(function(1, []string{"SELECT a"})); got.IsLong || got.Shorter.Label() != "failure at SELECT a" || got.When != "the database refuses each step from SELECT a on" {
 		t.Errorf("for a function, got %+v", got)
 	}
 	if got := outage(program(1, nil, "SELECT a")); !got.IsLong || got.Shorter != nil {

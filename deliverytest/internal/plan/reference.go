@@ -92,12 +92,40 @@ func targets(steps []step.Step) (chosen []step.Step) {
 	return chosen
 }
 
-// fresh returns those steps for message i that are worth a run.
-// In a program, a step gets its faults only with the first message that has it.
-func (ref *Reference) fresh(i int, steps []step.Step) []step.Step {
-	return slices.DeleteFunc(slices.Clone(steps), func(s step.Step) bool {
+// twinOf returns the first message that a program handles just as it does message i: it comes by the
+// same route, and leads to the same statements in the same transactions. For a function, that is i.
+func (ref *Reference) twinOf(i int) int {
+	route := func(w Work) string {
+		if w.Delivery == nil {
+			return ""
+		}
+		return w.Delivery.Topic
+	}
+	if !ref.IsProgram {
+		return i
+	}
+	return slices.IndexFunc(ref.Works, func(w Work) bool {
+		return route(w) == route(ref.Works[i]) && slices.EqualFunc(w.Handler, ref.Works[i].Handler, isSame)
+	})
+}
+
+func isSame(a, b step.Step) bool {
+	return a.Name == b.Name && a.Shape == b.Shape && a.CommitsItself == b.CommitsItself
+}
+
+// handlerOf returns the steps of the handler for message i, unless its twin gets their faults.
+func (ref *Reference) handlerOf(i int) []step.Step {
+	if ref.twinOf(i) < i {
+		return nil
+	}
+	return ref.Works[i].Handler
+}
+
+// relayOf returns the steps of the relay for message i. In a program, each gets its faults only with the first message that has it.
+func (ref *Reference) relayOf(i int) []step.Step {
+	return slices.DeleteFunc(targets(ref.Works[i].Relay), func(s step.Step) bool {
 		return ref.IsProgram && slices.ContainsFunc(ref.Works[:i], func(earlier Work) bool {
-			return slices.ContainsFunc(slices.Concat(earlier.Handler, earlier.Relay), func(e step.Step) bool { return e.Name == s.Name })
+			return slices.ContainsFunc(earlier.Relay, func(e step.Step) bool { return isSame(e, s) })
 		})
 	})
 }

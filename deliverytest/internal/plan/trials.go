@@ -39,7 +39,11 @@ const (
 	ComeLate              // the first comes after all later ones up to the second
 )
 
-const relayCheck = "two relays"
+// The checks that other code asks for. RaceCheck is that of two different messages in two processes.
+const DuplicateCheck, RaceCheck, relayCheck = "duplicate", "race", "two relays"
+
+// KeepsOrder reports whether the messages of t first come in their usual order, one after the other.
+func (t *Trial) KeepsOrder() bool { return t.Swap == 0 && t.Play != Order && t.Play != ComeLate }
 
 // Label names the check and its step.
 func (t *Trial) Label() string {
@@ -61,8 +65,8 @@ type planner struct {
 	Question
 }
 
-// Trials returns the trials that can be played, and a note about the races that cannot.
-func Trials(q Question, ref *Reference) (trials []*Trial, note string) {
+// Trials returns the trials that can be played, and notes about what they leave out.
+func Trials(q Question, ref *Reference) (trials []*Trial, notes []string) {
 	switch p := (planner{ref, q}); {
 	case q == Messages && ref.AcksEarly: // a crash shows the harm of that, and the others can only doubt
 		trials = slices.Concat(p.faults(), p.duplicates(), p.races(), p.relayRaces())
@@ -75,7 +79,13 @@ func Trials(q Question, ref *Reference) (trials []*Trial, note string) {
 	default:
 		trials = slices.Concat(p.latecomers(), p.races())
 	}
+	for i := range ref.Works {
+		if twin := ref.twinOf(i); twin < i && (q == Messages || q == Requests) {
+			notes = append(notes, fmt.Sprintf("%s is handled just as %s is, which gets the faults for both", q.NameOf(i), q.NameOf(twin)))
+		}
+	}
 	var leftOut []string
+	note := ""
 	trials = slices.DeleteFunc(trials, func(t *Trial) bool {
 		switch {
 		case !t.Fault.Kind.IsRace():
@@ -91,9 +101,9 @@ func Trials(q Question, ref *Reference) (trials []*Trial, note string) {
 		return true
 	})
 	if slices.Sort(leftOut); leftOut != nil {
-		note += ". These races are left out: " + strings.Join(slices.Compact(leftOut), ", ")
+		notes = append(notes, note+". These races are left out: "+strings.Join(slices.Compact(leftOut), ", "))
 	}
-	return trials, note
+	return trials, notes
 }
 
 // paused returns a copy of t for each step of its first message at which a race can begin. Until its first
@@ -122,20 +132,17 @@ func (p planner) duplicates() (trials []*Trial) {
 	last := len(p.Works) - 1
 	for i, w := range p.Works {
 		name := p.NameOf(i)
-		trials = append(trials, &Trial{Check: "duplicate", Subject: name, When: name + " comes twice", Play: Duplicate, Messages: []int{i, i}})
+		trials = append(trials, &Trial{Check: DuplicateCheck, Subject: name, When: name + " comes twice", Play: Duplicate, Messages: []int{i, i}})
 		if i < last {
 			trials = append(trials, &Trial{Check: "late duplicate", Subject: name, When: name + " comes again after " + p.NameOf(last), Play: Duplicate, Messages: []int{i, last}})
 		}
-		if len(p.fresh(i, w.Handler)) > 0 {
+		if len(p.handlerOf(i)) > 0 {
 			race := Trial{Check: "duplicate race", Subject: name, When: "two replicas get " + name + " at once", Play: Race, Messages: []int{i, i}}
 			trials = append(trials, paused(race, w.Handler)...)
 		}
 	}
 	return trials
 }
-
-// RaceCheck is that of two different messages in two processes.
-const RaceCheck = "race"
 
 // races pairs each message with the next. They must end as if one had come after the other.
 func (p planner) races() (trials []*Trial) {
@@ -155,8 +162,8 @@ func (p planner) races() (trials []*Trial) {
 
 // faults gives each step the rows of the table that fit it.
 func (p planner) faults() (trials []*Trial) {
-	for i, w := range p.Works {
-		trials = slices.Concat(trials, p.faultsAt(i, w.Handler), p.faultsAt(i, w.Relay))
+	for i := range p.Works {
+		trials = slices.Concat(trials, p.faultsAt(i, targets(p.handlerOf(i))), p.faultsAt(i, p.relayOf(i)))
 		for _, name := range p.lostAcks(i) {
 			when := "the process crashes before its " + name
 			if name == step.Acknowledgement {
@@ -172,7 +179,7 @@ func (p planner) faults() (trials []*Trial) {
 // faultsAt returns the trials for the steps of the handler or the relay. In a program, they get one outage of each server.
 func (p planner) faultsAt(i int, steps []step.Step) (trials []*Trial) {
 	hasOutage := map[string]bool{}
-	for _, s := range p.fresh(i, targets(steps)) {
+	for _, s := range steps {
 		byKind := map[*fault.Kind]*Trial{}
 		for _, kind := range fault.Table {
 			t := p.faulty(i, kind, s.Name, fmt.Sprintf(kind.When, s.Name, s.Server))
@@ -201,7 +208,7 @@ func (p planner) faulty(i int, kind *fault.Kind, at, when string) *Trial {
 // lostAcks returns the acknowledgements for message i whose loss makes something come again, and is worth a run.
 func (p planner) lostAcks(i int) []string {
 	switch w := p.Works[i]; {
-	case p.IsProgram && i > 0 && len(p.fresh(i, w.Handler)) == 0:
+	case p.twinOf(i) < i:
 		return nil
 	case p.Question == Requests && w.Delivery == nil: // nobody makes the request again
 		return slices.DeleteFunc(slices.Clone(w.Acks), func(name string) bool { return name == step.Acknowledgement })
@@ -223,11 +230,11 @@ func (p planner) overtakings(i int) (trials []*Trial) {
 	}
 	w := p.Works[i]
 	// The acknowledgement of the later message may cover the earlier. An early one loses that in any crash.
-	if steps := p.fresh(i, w.Handler); len(steps) > 0 && w.Delivery != nil && p.Works[i+1].Delivery != nil && !p.AcksEarly {
+	if steps := p.handlerOf(i); len(steps) > 0 && w.Delivery != nil && p.Works[i+1].Delivery != nil && !p.AcksEarly {
 		add(", and the process then crashes", fault.Crash, steps[0])
 	}
 	// The mark of a relay may cover a row that it has not read.
-	relay := p.fresh(i, w.Relay)
+	relay := p.relayOf(i)
 	if at := slices.IndexFunc(relay, step.Is(step.Publish)); at >= 0 {
 		add("", fault.Delay, relay[at])
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 )
 
 // A Kind is a way in which a result can be wrong.
@@ -14,37 +15,91 @@ const (
 	Changed Kind = iota // a field has another value
 	Missing
 	Extra
-	Copy // a message that equals another one
+	Copy      // a message that equals another one
+	Reordered // two messages about the same entity have changed places
 )
 
 // A Difference is one thing that is wrong with a result.
 type Difference struct {
 	Kind   Kind
 	Source string
+	// For a changed field, Is and Should are its literals, if they differ.
+	Field, Is, Should string
+	// HasID reports whether a receiver could tell a copy from a new message.
+	HasID bool
 	// Name identifies it without its values, such as "orders.status" or "extra orders".
 	Name string
 	// Text is a clause that describes it.
 	Text string
 }
 
-// Diff returns what keeps got from being want, sorted by source: topics come first, and inboxes last.
-func (m *Masks) Diff(want, got Result) []Difference {
-	// Copies are found before their IDs are masked: a message with a new ID is no copy.
-	masked, copies, seen := m.apply(got), map[key]int{}, map[key]bool{}
-	for i, e := range got {
-		withoutTimes := replace(quote(e.Row.String()), func(t token) string {
-			if t.isRecent() {
-				return maskedTime
-			}
-			return string(t)
-		})
-		if k := (key{e.Source, withoutTimes}); seen[k] && strings.HasPrefix(e.Source, Topic) {
-			copies[masked[i].key()]++
-		} else {
-			seen[k] = true
-		}
+// Excess returns by how much a changed number is too high, or 0 for any other difference.
+func (d Difference) Excess() float64 {
+	if !number.MatchString(d.Is) || !number.MatchString(d.Should) {
+		return 0
 	}
-	return diff(m.apply(want), masked, copies)
+	return valueOf(d.Is) - valueOf(d.Should)
+}
+
+// Pattern returns what a test would list in Ignore to leave d out. That ends before a name with a UUID, which the next run lacks.
+func (d Difference) Pattern() string {
+	names := strings.Split(d.Field, ".")
+	if i := slices.IndexFunc(names, uuids.MatchString); i >= 0 {
+		names = names[:i]
+	}
+	return strings.TrimSuffix(d.Source+"."+strings.Join(names, "."), ".")
+}
+
+// IsHeader reports whether d is about a header of a message.
+func (d Difference) IsHeader() bool { return strings.HasPrefix(d.Field, headerPrefix) }
+
+// Lateness returns by how much a changed time is too late, or 0 for any other difference.
+func (d Difference) Lateness() time.Duration {
+	is, _, isMask := offsetOf(unquote(d.Is))
+	if should, _, ok := offsetOf(unquote(d.Should)); ok && isMask {
+		return is - should
+	}
+	a, isTime := timeOf(d.Is)
+	if b, ok := timeOf(d.Should); ok && isTime && !a.isNumber {
+		return a.at.Sub(b.at)
+	}
+	return 0
+}
+
+// timeOf returns the time that is all of a literal.
+func timeOf(literal string) (moment, bool) {
+	if text := unquote(literal); text != "" && tokens.FindString(text) == text && !isUUID(text) {
+		return parseMoment(text)
+	}
+	return moment{}, false
+}
+
+// isWithin reports whether a literal is the mask of a time that is at most the given duration from the present.
+func isWithin(literal string, d time.Duration) bool {
+	offset, _, ok := offsetOf(unquote(literal))
+	return ok && offset.Abs() <= d
+}
+
+// IsTime reports whether d is only about a time, of which one result has the present.
+func (d Difference) IsTime() bool {
+	isOther := func(literal string) bool { _, ok := timeOf(literal); return ok || isBlank(literal) }
+	return isWithin(d.Is, 0) && isOther(d.Should) || isWithin(d.Should, 0) && isOther(d.Is)
+}
+
+// IsDelay reports whether d is between two times that are both within a day of the present.
+func (d Difference) IsDelay() bool { return isWithin(d.Is, day) && isWithin(d.Should, day) }
+
+// Diff returns what keeps got from being want, sorted by source: topics come first, and inboxes and IDs last.
+// It leaves out the order of messages; see [Masks.Reordered].
+func (m *Masks) Diff(want, got Result) []Difference {
+	a, b := m.split(want), m.split(got)
+	matchTimes(a, b)
+	masked, copies := render(b, ownMask), map[key][]bool{}
+	for _, i := range copiesIn(b) {
+		k := withoutNumbers(masked[i : i+1])[0].key()
+		copies[k] = append(copies[k], m.hasID(b[i], got))
+	}
+	return diff(render(a, ownMask), masked, copies)
 }
 
 // A key identifies equal entries.
@@ -84,15 +139,18 @@ func subtract(a, b Result) (onlyA, onlyB Result) {
 	return onlyA, onlyB
 }
 
-// diff compares masked results. copies counts the entries of got that repeat another.
-func diff(want, got Result, copies map[key]int) (list []Difference) {
-	missing, surplus := subtract(want, got)
+// diff compares masked results. copies has an element for each entry of got that repeats another, which says whether that has an ID.
+func diff(want, got Result, copies map[key][]bool) []Difference {
+	missing, surplus := subtract(withoutNumbers(want), withoutNumbers(got))
+	list := misplacedIDs(want, got)
 	var extra Result
 	for _, e := range surplus {
-		if k := e.key(); copies[k] > 0 {
-			copies[k]--
+		if k := e.key(); len(copies[k]) > 0 {
 			topic := strings.TrimPrefix(e.Source, Topic)
-			list = append(list, Difference{Copy, e.Source, "copies of " + topic, fmt.Sprintf("the topic %s gets a second copy of %s", topic, Short(k.row))})
+			list = append(list, Difference{
+				Kind: Copy, Source: e.Source, HasID: copies[k][0], Name: "copies of " + topic, Text: fmt.Sprintf("the topic %s gets a second copy of %s", topic, Short(k.row)),
+			})
+			copies[k] = copies[k][1:]
 		} else {
 			extra = append(extra, e)
 		}
@@ -100,21 +158,24 @@ func diff(want, got Result, copies map[key]int) (list []Difference) {
 	for _, e := range missing {
 		i, fields := nearest(e, extra)
 		if i < 0 {
-			list = append(list, Difference{Missing, e.Source, "missing " + e.Source, describe(e, "lacks", "never gets")})
+			list = append(list, Difference{Kind: Missing, Source: e.Source, Name: "missing " + e.Source, Text: describe(e, "lacks", "never gets")})
 			continue
 		}
 		for _, field := range fields {
-			name := e.Source + "." + field
-			is, should := cmp.Or(extra[i].Row[field], "absent"), cmp.Or(e.Row[field], "absent")
-			list = append(list, Difference{Changed, e.Source, name, fmt.Sprintf("%s is %s, but should be %s", name, Short(is), Short(should))})
+			d := Difference{Kind: Changed, Source: e.Source, Field: field, Is: extra[i].Row[field], Should: e.Row[field], Name: e.Source + "." + field}
+			if d.Text = fmt.Sprintf("%s is %s, but should be %s", d.Name, Short(cmp.Or(d.Is, "absent")), Short(cmp.Or(d.Should, "absent"))); e.stateKey() != "" {
+				d.Text += ", at the key " + Short(e.stateKey())
+			}
+			list = append(list, d)
 		}
 		extra = slices.Delete(extra, i, i+1)
 	}
 	for _, e := range extra {
-		list = append(list, Difference{Extra, e.Source, "extra " + e.Source, describe(e, "has the extra row", "gets the extra message")})
+		list = append(list, Difference{Kind: Extra, Source: e.Source, Name: "extra " + e.Source, Text: describe(e, "has the extra row", "gets the extra message")})
 	}
 	rank := func(d Difference) string {
-		return fmt.Sprint(!strings.HasPrefix(d.Source, Topic), IsInbox(d.Source), d.Source)
+		followsFromRow := strings.HasPrefix(d.Is, `"<new `) && strings.HasPrefix(d.Should, `"<new `)
+		return fmt.Sprint(followsFromRow, !strings.HasPrefix(d.Source, Topic), IsInbox(d.Source), d.Source)
 	}
 	slices.SortStableFunc(list, func(a, b Difference) int { return cmp.Compare(rank(a), rank(b)) })
 	return list
@@ -134,12 +195,15 @@ func nearest(e Entry, candidates Result) (best int, fields []string) {
 	best = -1
 	first := slices.IndexFunc(candidates, func(c Entry) bool { return c.Source == e.Source })
 	for i := first; i >= 0 && i < min(first+100, len(candidates)) && candidates[i].Source == e.Source; i++ {
+		if candidates[i].stateKey() != e.stateKey() {
+			continue
+		}
 		differing, shared := map[string]bool{}, 0
 		for name, value := range e.Row {
-			if candidates[i].Row[name] == value {
-				shared++
-			} else {
+			if candidates[i].Row[name] != value {
 				differing[name] = true
+			} else if !strings.HasPrefix(name, headerPrefix) && !strings.HasSuffix(name, encodingField) {
+				shared++
 			}
 		}
 		for name := range candidates[i].Row {
@@ -152,6 +216,14 @@ func nearest(e Entry, candidates Result) (best int, fields []string) {
 		}
 	}
 	return best, fields
+}
+
+// stateKey returns the key of an entry of a state that is a map, and otherwise "".
+func (e Entry) stateKey() string {
+	if strings.HasPrefix(e.Source, State) {
+		return e.Row["key"]
+	}
+	return ""
 }
 
 // Short cuts text to a length that suits a report.

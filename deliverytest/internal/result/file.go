@@ -7,117 +7,57 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 )
 
-// fileVersion is that of the recorded file. Files of each version must stay readable.
-const fileVersion = 1
+// This file reads and writes the recorded file.
+
+// FileVersion is that of the files which are written. Those of each earlier version must stay readable.
+const FileVersion = 2
 
 // A File is the recorded form of a result.
-//
-// It must hold in each later run of the test, whose messages may have new UUIDs and times.
-// So it masks each time that can ever have been recent, and each UUID that a generator
-// can have made. Those of the messages are numbered, in the order in which they occur,
-// and those of the seed are named after their place in it.
 type File struct {
+	Version int
+	// recorded is the clock of the run, in the local zone. Version 1 has none.
+	recorded Clock
 	// entries has the new version of a row that was updated, but not the old one.
 	entries Result
 	// unchanged lists the other tables, so that they can be told from those that were created later.
 	unchanged []string
 }
 
-// Record returns the file for r, without what ignored selects. messages is the text of the test's messages.
-func (m *Masks) Record(r Result, seed map[string][]string, ignored Filter, messages string) *File {
-	given := givenUUIDs(messages, seed)
-	isMessageID := func(_, field string) bool { return field == idField } // an outbox adds one, and no consumer minds
-	masked := m.apply(r.Without(ignored, isMessageID))
-	for _, e := range masked {
-		for name, literal := range e.Row {
-			e.Row[name] = replace(literal, func(t token) string {
-				switch name := given[strings.ToLower(string(t))]; {
-				case t.isConstant():
-					return string(t)
-				case t.isUUID() && name != "":
-					return name
-				case t.isUUID():
-					return "<UUID>"
-				}
-				return maskedTime
-			})
-		}
-	}
-	added, removed := subtract(masked, nil)
-	f, updates := &File{entries: added}, slices.Clone(added)
-	for _, e := range removed {
-		if i, _ := nearest(e, updates); i >= 0 {
-			updates = slices.Delete(updates, i, i+1)
-		} else {
-			f.entries = append(f.entries, Entry{e.Source, e.Row, true})
-		}
-	}
-	changed := f.entries.Sources()
-	f.unchanged = slices.DeleteFunc(sortedKeys(seed), func(table string) bool { return slices.Contains(changed, table) || ignored(table, "") })
-	return f
-}
-
-// givenUUIDs returns the masks for the UUIDs of the messages, and for the IDs of the seed's rows.
-func givenUUIDs(messages string, seed map[string][]string) map[string]string {
-	masks := map[string]string{}
-	for _, id := range uuids.FindAllString(strings.ToLower(messages), -1) {
-		if masks[id] == "" {
-			masks[id] = fmt.Sprintf("<UUID %d>", len(masks)+1)
-		}
-	}
-	for _, table := range sortedKeys(seed) {
-		for i, row := range seed[table] { // they are in the order of their insertion
-			if !uuids.MatchString(row) {
-				continue
-			}
-			if id := strings.ToLower(strings.Trim(flatten("value", []byte(row))["id"], `"`)); masks[id] == "" {
-				masks[id] = strings.Trim(quote(fmt.Sprintf("<ID of row %d of %s>", i+1, table)), `"`)
-			}
-		}
-	}
-	return masks
-}
-
-// isConstant reports whether t is the same in each run of a test.
-func (t token) isConstant() bool {
-	const firstYear, firstSecond = "2026", "1767225600" // no file was recorded earlier
-	switch {
-	case t.isUUID():
-		return !strings.ContainsRune("89abAB", rune(t[19])) // the variant that each generator sets
-	case t.isCompact():
-		return !t.isRecent() // it is likely to be a plain number
-	case t[4] == '-':
-		return t < firstYear
-	}
-	return t < firstSecond
-}
-
 // HasMessages reports whether anything was published, apart from what ignored selects.
 func (f *File) HasMessages(ignored Filter) bool { return f.entries.Without(ignored).HasMessages() }
 
-// Unknown selects the tables and columns that did not exist when f was recorded.
+// Unknown selects what did not exist when f was recorded: tables, columns, and the ID and the headers of a topic's messages.
 func (f *File) Unknown() Filter {
-	columns := map[string]map[string]bool{}
-	for _, e := range f.entries {
-		if columns[e.Source] == nil {
-			columns[e.Source] = map[string]bool{"": true}
+	known := map[word]bool{}
+	topOf := func(source, field string) word {
+		if IsTable(source) {
+			field, _, _ = strings.Cut(field, ".")
 		}
+		return word{source, field}
+	}
+	for _, e := range f.entries {
+		known[word{e.Source, ""}] = true
 		for field := range e.Row {
-			column, _, _ := strings.Cut(field, ".")
-			columns[e.Source][column] = true
+			known[topOf(e.Source, field)] = true
 		}
 	}
 	return func(source, field string) bool {
-		column, _, _ := strings.Cut(field, ".")
-		return IsTable(source) && !columns[source][column] && !slices.Contains(f.unchanged, source)
+		if IsTable(source) {
+			return !known[topOf(source, field)] && !slices.Contains(f.unchanged, source)
+		}
+		return (field == idField || strings.HasPrefix(field, headerPrefix)) && !known[word{source, field}]
 	}
 }
 
-// Diff returns what keeps got from being f, apart from what ignored selects in f.
-func (f *File) Diff(got *File, ignored Filter) []Difference {
-	return diff(f.entries.Without(ignored), got.entries, nil)
+// HasSameFields reports whether f and g know the same tables and fields.
+func (f *File) HasSameFields(g *File) bool {
+	lacks := func(f, g *File) bool {
+		return fmt.Sprint(g.entries.Without(f.Unknown())) != fmt.Sprint(g.entries.Without())
+	}
+	return f.Version == g.Version && slices.Equal(f.unchanged, g.unchanged) && !lacks(f, g) && !lacks(g, f)
 }
 
 // Encode returns JSON that has one line for each row.
@@ -142,42 +82,58 @@ func (f *File) Encode() []byte {
 	for _, table := range f.unchanged {
 		unchanged = append(unchanged, quote(table))
 	}
-	return fmt.Appendf(nil, "{\n\t\"version\": %d,\n\t\"written\": %s,\n\t\"deleted\": %s,\n\t\"unchanged\": [%s]\n}\n",
-		fileVersion, section(false), section(true), strings.Join(unchanged, ", "))
+	return fmt.Appendf(nil, "{\n\t\"version\": %d,\n\t\"recorded\": [%q, %q, %q],\n\t\"written\": %s,\n\t\"deleted\": %s,\n\t\"unchanged\": [%s]\n}\n",
+		f.Version, f.recorded.Epoch.Format(time.RFC3339), f.recorded.Began.Format(time.RFC3339), f.recorded.Ended.Format(time.RFC3339),
+		section(false), section(true), strings.Join(unchanged, ", "))
 }
 
-// Decode reads the result of [File.Encode], in any layout. Its errors start with the name of the file and a line.
+// Decode reads a file of any version, in any layout. Its errors start with the name of the file and a line.
 func Decode(name string, data []byte) (*File, error) {
 	data = bytes.TrimPrefix(data, []byte("\ufeff"))
+	var sections map[string]json.RawMessage
 	var stored struct {
 		Version          int
-		Written, Deleted map[string][]json.RawMessage
+		Recorded         [3]time.Time
+		Written, Deleted map[string][]map[string]json.RawMessage
 		Unchanged        []string
 	}
+	json.Unmarshal(data, &sections) // the next call has the same errors
 	err := json.Unmarshal(data, &stored)
+	wanted := []string{"deleted", "recorded", "unchanged", "version", "written"}
+	if stored.Version == 1 {
+		wanted = slices.Delete(wanted, 1, 2)
+	}
 	var offset int64
 	var badSyntax *json.SyntaxError
 	var badType *json.UnmarshalTypeError
 	switch {
 	case errors.As(err, &badSyntax):
 		offset = badSyntax.Offset
-	case stored.Version != fileVersion:
-		err = fmt.Errorf("the file has version %d, but this release reads only version %d", stored.Version, fileVersion)
+	case stored.Version < 1 || stored.Version > FileVersion:
+		err = fmt.Errorf("the file has version %d, but this release reads only versions 1 to %d", stored.Version, FileVersion)
 	case errors.As(err, &badType):
 		offset, err = badType.Offset, fmt.Errorf("unexpected %s in %s", badType.Value, badType.Field)
+	case err == nil && !slices.Equal(sortedKeys(sections), wanted):
+		err = fmt.Errorf("the file has the sections %q, but must have %q", sortedKeys(sections), wanted)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("%s:%d: %w", name, 1+bytes.Count(data[:offset], []byte("\n")), err)
 	}
-	f := &File{unchanged: stored.Unchanged}
-	add := func(section map[string][]json.RawMessage, isRemoved bool) {
-		for source, rows := range section {
-			for _, row := range rows {
-				f.entries = append(f.entries, Entry{source, flatten("value", row), isRemoved})
+	f := &File{Version: stored.Version, recorded: Clock{Epoch: stored.Recorded[0], Began: stored.Recorded[1], Ended: stored.Recorded[2]}, unchanged: stored.Unchanged}
+	for i, section := range []map[string][]map[string]json.RawMessage{stored.Written, stored.Deleted} {
+		for _, source := range sortedKeys(section) {
+			for _, fields := range section[source] {
+				row := Row{}
+				for name, literal := range fields {
+					if row[name] = string(literal); literal[0] == '"' {
+						row[name] = quote(unquote(row[name]))
+					} else if literal[0] == '{' || literal[0] == '[' {
+						row[name] = strings.Join(strings.Fields(row[name]), "")
+					}
+				}
+				f.entries = append(f.entries, Entry{Source: source, Row: row, IsRemoved: i == 1})
 			}
 		}
 	}
-	add(stored.Written, false)
-	add(stored.Deleted, true)
 	return f, nil
 }

@@ -1,6 +1,7 @@
 package result
 
 import (
+	"cmp"
 	"path"
 	"regexp"
 	"strings"
@@ -12,6 +13,9 @@ type Filter func(source, field string) bool
 // Patterns selects what one of the patterns matches, and the fields below that.
 func Patterns(patterns []string) Filter {
 	return func(source, field string) bool {
+		if len(patterns) == 0 {
+			return false
+		}
 		name := source
 		for _, part := range append(strings.Split(field, "."), "") {
 			for _, pattern := range patterns {
@@ -27,19 +31,19 @@ func Patterns(patterns []string) Filter {
 	}
 }
 
-// attemptWord exists because a right service may count its failures, which the undisturbed run cannot show.
-// With another name, such a count fails the test until it is listed in Ignore.
+// attemptWord exists because a right service may count its failures, which the undisturbed run cannot show. The
+// name only selects what may be excused. With another name, such a count fails the test until it is listed in Ignore.
 var attemptWord = regexp.MustCompile(`(?i)(?:^|[_.])(?:attempt(?:s|ed)?|try|tries|retry|retries|errors?|failures?|refusals?)(?:$|_)`)
 
-// Attempts selects the tables and columns that are named like a record of attempts.
-// It leaves the JSON in a column alone, which may be an event that announces an error.
-func Attempts(source, field string) bool {
+// IsAttempts reports whether a column, or with an empty field a table, is named like a record of attempts.
+// It leaves the JSON in other columns alone, which may be an event that announces an error.
+func IsAttempts(source, field string) bool {
 	column, _, _ := strings.Cut(field, ".")
-	return IsTable(source) && (attemptWord.MatchString(source) || attemptWord.MatchString(column))
+	return IsTable(source) && attemptWord.MatchString(cmp.Or(column, source))
 }
 
-// inboxWord exists because the record of a message is a row like any other, but is not its effect. With another name,
-// the record of a late message fails the test, and a message that only leaves its record counts as having an effect.
+// inboxWord exists because the record of a message is a row like any other, but is not its effect. With another name, the
+// record of a late message fails the test, and a message that only leaves its record counts as having an effect.
 var inboxWord = regexp.MustCompile(`(?i)(?:^|[_.])(?:inbox(?:es)?|processed|handled|consumed|seen|dedup[a-z]*|idempoten[a-z]*)(?:$|_)`)
 
 // IsInbox reports whether source is a table that is named like a record of the messages that were handled.
@@ -56,6 +60,16 @@ func IsOutbox(source string) bool { return IsTable(source) && outboxWord.MatchSt
 // IsTable reports whether source is neither a topic nor a state.
 func IsTable(source string) bool {
 	return !strings.HasPrefix(source, Topic) && !strings.HasPrefix(source, State)
+}
+
+// TableNamed returns the source of r that a statement may mean by the given name.
+func TableNamed(name string, r Result) string {
+	for _, source := range r.Sources() {
+		if strings.EqualFold(source, strings.TrimPrefix(name, "public.")) || IsTable(source) && strings.HasSuffix(source, "."+name) {
+			return source
+		}
+	}
+	return name
 }
 
 // Without returns r without what the filters select.
@@ -78,7 +92,8 @@ func (r Result) Without(filters ...Filter) (rest Result) {
 				kept[field] = value
 			}
 		}
-		rest = append(rest, Entry{e.Source, kept, e.IsRemoved})
+		e.Row = kept
+		rest = append(rest, e)
 	}
 	return rest
 }

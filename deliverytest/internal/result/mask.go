@@ -1,238 +1,339 @@
 package result
 
 import (
-	"cmp"
 	"fmt"
+	"math"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
 	"time"
 )
 
-// This file masks the values that differ between two runs of the same code.
+// This file learns which values differ between undisturbed runs. Nothing else is masked,
+// apart from a UUID that none of them has, and a time within the run itself.
 //
-// UUIDs and recent times are known by their form, also inside a text. Each is masked
-// unless it is given: it is in the seed, or two undisturbed runs both have it, as they
-// do if it comes from a message. Two runs may share a second, so only a time with a
-// fraction can be given.
-//
-// Any other generated value, such as a serial number or a token, is learned: its field
-// differs between two undisturbed runs. Those values of such a field that both have are kept.
-// If texts differ only in the serial number of a row, as "order 1001" and "order 1501" do, only that is masked.
-//
-// An ID is masked by the name of a column that holds it, such as <new orders.id>.
-// So an event that has the ID of no row differs from one that has.
-
-const (
-	uuidForm    = `(?i:[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})`
-	dateForm    = `\d{4}-\d\d-\d\d(?:[T ]\d\d:\d\d(?::\d\d(?:\.\d+)?)?(?:Z| ?[+-]\d\d(?::?\d\d)?)?)?`
-	unixForm    = `\b(?:1[5-9]|2[01])\d{8}(?:\d{3}){0,3}(?:\.\d+)?\b`
-	compactForm = `20\d{6}(?:T?\d{6})?` // also inside a word, as in the number of an invoice
-
-	maskedTime = "<time>"
-)
-
-var (
-	tokens          = regexp.MustCompile(uuidForm + "|" + dateForm + "|" + unixForm + "|" + compactForm)
-	compactOnly     = regexp.MustCompile("^" + compactForm + "$")
-	digits          = regexp.MustCompile(`\d+`)
-	serial          = regexp.MustCompile(`^"?\d{4,}"?$`)
-	tokensAndDigits = regexp.MustCompile(tokens.String() + `|\d+`)
-	uuids           = regexp.MustCompile(uuidForm)
-	// A word or a small number that differs between runs is a decision, and not an ID.
-	plainValue = regexp.MustCompile(`^(?:-?\d{1,3}(?:\.\d\d?)?|true|false|null|"[A-Z]?[a-z_ ]{0,15}"|"[A-Z_]{1,15}")$`)
-	consonants = regexp.MustCompile(`(?i)[b-df-hj-np-tv-xz]{4}`)
-	fraction   = regexp.MustCompile(`\.\d*[1-9]|^\d{10}\d*[1-9]0*$`)
-)
-
-// A token is a UUID, or text that may be a time.
-type token string
-
-func (t token) isUUID() bool    { return len(t) == 36 && t[8] == '-' }
-func (t token) isCompact() bool { return compactOnly.MatchString(string(t)) }
-
-// isRecent reports whether t is a time that the clock may have supplied, perhaps as a deadline.
-func (t token) isRecent() bool {
-	const day = 24 * time.Hour
-	switch {
-	case t.isUUID():
-		return false
-	case t[4] == '-':
-		date, err := time.Parse(time.DateOnly, string(t[:10]))
-		return err == nil && time.Since(date) < 3*day
-	case t.isCompact():
-		date, err := time.Parse("20060102", string(t[:8]))
-		return err == nil && time.Since(date).Abs() < 3*day
-	}
-	seconds, _ := strconv.ParseInt(string(t[:10]), 10, 64)
-	age := time.Since(time.Unix(seconds, 0))
-	return age < 3*day && age > -400*day
-}
-
-// replace replaces the tokens of a literal. A number that gets a mask becomes a string.
-func replace(literal string, with func(token) string) string {
-	masked := tokens.ReplaceAllStringFunc(literal, func(t string) string { return with(token(t)) })
-	if masked != literal && literal[0] != '"' {
-		return `"` + masked + `"`
-	}
-	return masked
-}
-
-// outline masks all UUIDs and recent times of a literal.
-func outline(literal string) string {
-	return replace(literal, func(t token) string {
-		if t.isUUID() || t.isRecent() {
-			return "<>"
-		}
-		return string(t)
-	})
-}
-
-// A cell is the outline of a value in a field, whose name includes its source.
-type cell struct{ field, outline string }
+// Two runs may agree by chance, as a clock in seconds does. So before a test reports
+// a difference, it learns from one more run, which is later than the disturbed one.
 
 // Masks knows which values are generated. It is safe for concurrent use.
 type Masks struct {
-	mu    sync.RWMutex
-	given map[token]bool
-	// generated holds the fields whose values are masked whole, and numbered those in which only serial numbers are.
-	generated, numbered map[string]bool
-	stable              map[cell]bool
+	messages string
+	// given holds the UUIDs of the seed and of the messages, and the times of the messages.
+	given map[string]bool
+	// seeded holds the literals of the seed.
+	seeded map[string]bool
+
+	mu     sync.RWMutex
+	seen   map[word]frequency
+	fields map[string]habit
+	// fixed holds the times that no run has taken from its clock.
+	fixed map[time.Time]bool
+	// unordered holds the topics whose messages have no fixed order.
+	unordered map[string]bool
 }
 
-// NewMasks returns masks that keep the values of the seed.
-func NewMasks(seed map[string][]string) *Masks {
-	m := &Masks{generated: map[string]bool{}, numbered: map[string]bool{}}
-	m.stable, m.given = valuesOf(Seed{}.Changes(seed))
+// A word is a literal of a field, or a piece of one. The name of the field includes its source, and is empty for a UUID.
+type word struct{ field, text string }
+
+// A frequency says how many undisturbed runs have had a word.
+type frequency int
+
+const (
+	never frequency = iota
+	sometimes
+	formerly // all had it, until a later one did not
+	always
+)
+
+// A habit says how the values of a field differ between undisturbed runs.
+type habit struct {
+	// moves is set if its times follow the clock, and varies if it has generated words. isOpaque is set if those are bytes with nothing in common.
+	moves, varies, isOpaque bool
+	amounts                 []spread
+	// isStableHeader is set for a header in which nothing but a time differs. No other is compared.
+	isStableHeader bool
+}
+
+// A spread holds the values of a number that depends a little on the clock, such as a fee by the second.
+type spread struct{ lo, hi float64 }
+
+func (s spread) mask() string { return fmt.Sprintf("<about %.6g>", (s.lo+s.hi)/2) }
+
+// NewMasks returns masks that keep the values of the seed, and those in the text of the messages.
+func NewMasks(seed map[string][]string, messages string) *Masks {
+	m := &Masks{
+		messages: messages, given: map[string]bool{}, seeded: map[string]bool{},
+		seen: map[word]frequency{}, fields: map[string]habit{}, fixed: map[time.Time]bool{}, unordered: map[string]bool{},
+	}
+	keep := func(text string, isMessage bool) {
+		for _, token := range tokens.FindAllString(text, -1) {
+			if isUUID(token) {
+				m.given[strings.ToLower(token)] = true
+			} else if t, ok := parseMoment(token); ok {
+				m.fixed[t.at.UTC()] = true
+				m.given[t.at.UTC().String()] = m.given[t.at.UTC().String()] || isMessage
+			}
+		}
+	}
+	keep(messages, true)
+	for _, e := range (Seed{}).Changes(seed) {
+		for name, literal := range e.Row {
+			if w := (word{e.Source + "." + name, literal}); m.seen[w] == never {
+				m.seen[w], m.seeded[literal] = always, true
+				keep(literal, false)
+			}
+		}
+	}
 	return m
 }
 
-func valuesOf(r Result) (cells map[cell]bool, precise map[token]bool) {
-	cells, precise = map[cell]bool{}, map[token]bool{}
-	for _, e := range r {
-		for field, literal := range e.Row {
-			cells[cell{e.Source + "." + field, outline(literal)}] = true
-			for _, t := range tokens.FindAllString(literal, -1) {
-				if token(t).isUUID() || fraction.MatchString(t) {
-					precise[token(t)] = true
-				}
-			}
-		}
-	}
-	return cells, precise
-}
+func (m *Masks) isStable(field, text string) bool { return m.seen[word{field, text}] == always }
 
-// Learn compares two undisturbed results of the same messages. If they still differ afterwards, the code is not repeatable.
-func (m *Masks) Learn(a, b Result) {
-	cellsA, tokensA := valuesOf(a)
-	cellsB, tokensB := valuesOf(b)
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	for t := range tokensA {
-		if tokensB[t] {
-			m.given[t] = true
-		}
-	}
-	plainA, plainB := withoutSerials(cellsA, cellsB), withoutSerials(cellsB, cellsA)
-	learn := func(cells, other map[cell]bool, plain, otherPlain map[cell]cell) {
-		texts := map[cell]bool{}
-		for _, c := range otherPlain {
-			texts[c] = true
-		}
-		for c := range cells {
-			switch m.stable[c] = other[c]; {
-			case other[c], plainValue.MatchString(c.outline) && !consonants.MatchString(c.outline):
-			case texts[plain[c]] && !serial.MatchString(c.outline):
-				m.numbered[c.field] = true
-			default:
-				m.generated[c.field] = true
-			}
-		}
-	}
-	learn(cellsA, cellsB, plainA, plainB)
-	learn(cellsB, cellsA, plainB, plainA)
-}
-
-// withoutSerials maps each cell to one without the numbers that some field holds by themselves, but not in the other result.
-func withoutSerials(cells, other map[cell]bool) map[cell]cell {
-	isSerial, plain := map[string]bool{}, map[cell]cell{}
-	for c := range cells {
-		isSerial[strings.Trim(c.outline, `"`)] = isSerial[strings.Trim(c.outline, `"`)] || serial.MatchString(c.outline) && !other[c]
-	}
-	for c := range cells {
-		plain[c] = cell{c.field, digits.ReplaceAllStringFunc(c.outline, func(number string) string {
-			if isSerial[strings.TrimLeft(number, "0")] {
-				return "#"
-			}
-			return number
-		})}
-	}
-	return plain
-}
-
-// GivenTimes returns the recent times that come from the seed or a message.
-func (m *Masks) GivenTimes() (times []time.Time) {
+// FixedTimes returns the times after the given one that come from the seed or a message.
+func (m *Masks) FixedTimes(after time.Time) (times []time.Time) {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
-	for t := range m.given {
-		if at, err := time.Parse(time.RFC3339, string(t)); err == nil && t.isRecent() {
-			times = append(times, at)
+	for t := range m.fixed {
+		if t.After(after) {
+			times = append(times, t)
 		}
 	}
 	return times
 }
 
-// apply returns r with its generated values masked.
-func (m *Masks) apply(r Result) (masked Result) {
-	m.mu.RLock()
-	defer m.mu.RUnlock()
-	isGenerated := func(field, literal string) bool {
-		return m.generated[field] && literal != "null" && literal != `""` && !m.stable[cell{field, outline(literal)}]
+// A sample holds the literals that a field has had in one run, each with an entry that has it.
+type sample map[string]occurrences
+
+type occurrences struct {
+	Entry
+	count int
+}
+
+func (s sample) size() (n int) {
+	for _, o := range s {
+		n += o.count
 	}
-	// The home of a value is the field that is likeliest to have generated it.
-	homes := map[string]string{}
-	rank := func(field string) string {
-		return fmt.Sprintf("%t %t %3d %s", !IsTable(field), !strings.HasSuffix(field, ".id"), len(field), field)
-	}
-	for _, e := range r {
+	return n
+}
+
+func samplesOf(results []Result) map[string]sample {
+	samples := map[string]sample{}
+	for _, e := range slices.Concat(results...) {
 		for name, literal := range e.Row {
-			field, value := e.Source+"."+name, strings.Trim(literal, `"`)
-			if home := homes[value]; (isGenerated(field, literal) || uuids.MatchString(value)) && (home == "" || rank(field) < rank(home)) {
-				homes[value] = field
+			field := e.Source + "." + name
+			if samples[field] == nil {
+				samples[field] = sample{}
 			}
+			o := samples[field][literal]
+			if o.count++; o.count == 1 {
+				o.Entry = e
+			}
+			samples[field][literal] = o
 		}
 	}
-	maskOf := func(value string) string {
-		return strings.Trim(quote("<new "+cmp.Or(homes[value], "UUID")+">"), `"`)
+	return samples
+}
+
+// without returns the literals of s that other has less often, in order.
+func (s sample) without(other sample) []string {
+	return slices.DeleteFunc(sortedKeys(s), func(literal string) bool { return other[literal].count >= s[literal].count })
+}
+
+// Learn compares the results of the first undisturbed run with those of another, after each message.
+// If they still differ afterwards, the code is not repeatable.
+func (m *Masks) Learn(first, other []Result) {
+	a, b := samplesOf(first), samplesOf(other)
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.count(vocabulary(a, b), vocabulary(b, a))
+	for field := range a {
+		f, isKnown := m.fields[field]
+		f.moves = f.moves || moves(a[field], b[field])
+		m.fields[field] = f
+		differing := slices.DeleteFunc(a[field].without(b[field]), func(literal string) bool { return !m.hasNewWord(field, literal, a[field][literal].Clock) })
+		switch {
+		case strings.Contains(field, "."+headerPrefix):
+			hasNewID := func(literal string) bool {
+				return slices.ContainsFunc(m.cut(field, literal, unquote(literal), a[field][literal].Clock, false), func(p part) bool { return p.kind == generated })
+			}
+			f.isStableHeader = (f.isStableHeader || !isKnown) && len(differing) == 0 && !slices.ContainsFunc(sortedKeys(a[field]), hasNewID)
+		case a[field].size() == b[field].size(): // the values of a missing row are not generated
+			f.learn(differing, a[field], b[field])
+		}
+		m.fields[field] = f
 	}
-	for _, e := range r {
-		row := Row{}
-		for name, literal := range e.Row {
-			if isGenerated(e.Source+"."+name, literal) {
-				row[name] = `"` + maskOf(strings.Trim(literal, `"`)) + `"`
-				continue
+	for _, r := range m.splitLocked(slices.Concat(first...)) {
+		r.each(func(_ string, p *part) {
+			if p.kind == instant && p.unit == 0 {
+				m.fixed[p.at.UTC()] = true
 			}
-			if m.numbered[e.Source+"."+name] && literal[0] == '"' {
-				literal = tokensAndDigits.ReplaceAllStringFunc(literal, func(part string) string {
-					if number := strings.TrimLeft(part, "0"); serial.MatchString(number) && homes[number] != "" {
-						return maskOf(number)
-					}
-					return part
-				})
+		})
+	}
+}
+
+// vocabulary counts the words of a run. It splits only the fields in which the other run differs.
+func vocabulary(samples, other map[string]sample) map[word]int {
+	all := map[word]int{}
+	for field, s := range samples {
+		differs := len(s.without(other[field]))+len(other[field].without(s)) > 0
+		for literal, o := range s {
+			text, own := wordsOf(literal), []string{literal}
+			for _, token := range tokens.FindAllString(text, -1) {
+				own, all[word{"", token}] = append(own, token), 1
 			}
-			row[name] = replace(literal, func(t token) string {
-				switch {
-				case m.given[t]:
-				case t.isUUID():
-					return maskOf(string(t))
-				case t.isRecent():
-					return maskedTime
+			if !differs {
+				text = ""
+			}
+			for _, w := range words.FindAllString(text+" "+tokens.ReplaceAllString(text, " "), -1) {
+				own = append(append(own, w, outline(w)), serials.FindAllString(w, -1)...)
+				for _, i := range joints(w) {
+					own = append(own, w[:i+1], w[i:])
 				}
-				return string(t)
-			})
+			}
+			slices.Sort(own)
+			for _, w := range slices.Compact(own) {
+				all[word{field, w}] += o.count
+			}
 		}
-		masked = append(masked, Entry{e.Source, row, e.IsRemoved})
 	}
-	return masked
+	return all
+}
+
+// count takes a word for shared if as many values have it in both runs. A clock may tick between two rows of one run, and not of the other.
+func (m *Masks) count(a, b map[word]int) {
+	for _, side := range []map[word]int{a, b} {
+		for w := range side {
+			switch isShared := a[w] == b[w]; {
+			case m.seen[w] == never && isShared:
+				m.seen[w] = always
+			case m.seen[w] == never:
+				m.seen[w] = sometimes
+			case m.seen[w] == always && !isShared:
+				m.seen[w] = formerly
+			}
+		}
+	}
+}
+
+// moves reports whether two runs have different times in a field. A number counts only if it has kept its offset from the clock.
+func moves(a, b sample) bool {
+	var numbers [2][]interval
+	for side, s := range []sample{a, b} {
+		other := []sample{b, a}[side]
+		shared := ""
+		for literal := range other {
+			shared += " " + wordsOf(literal)
+		}
+		for _, literal := range s.without(other) {
+			for _, token := range tokens.FindAllString(wordsOf(literal), -1) {
+				if isUUID(token) || strings.Contains(shared, token) {
+					continue
+				}
+				if t, ok := parseMoment(token); ok && !t.isNumber {
+					return true
+				} else if c := s[literal].Clock; ok && t.at.Sub(c.Ended).Abs() < 400*day { // a snowflake ID grows too, but is years away
+					numbers[side] = append(numbers[side], t.offsets(c.Epoch, c.Ended))
+				}
+			}
+		}
+	}
+	return slices.ContainsFunc(numbers[0], func(x interval) bool { return slices.ContainsFunc(numbers[1], x.overlaps) })
+}
+
+// hasNewWord reports whether a literal that only one run has differs in more than its UUIDs and times.
+func (m *Masks) hasNewWord(field, literal string, c Clock) bool {
+	text := unquote(literal)
+	return bytesOf(text) != nil || slices.ContainsFunc(m.cut(field, literal, text, c, true), func(p part) bool {
+		return p.kind == plain && slices.ContainsFunc(words.FindAllString(p.text, -1), func(w string) bool { return !m.isStable(field, w) })
+	})
+}
+
+var (
+	// A plain word that differs between runs is a decision, and not an ID.
+	decision   = regexp.MustCompile(`^(?:true|false|null|"[A-Z]?[a-z_ ]{0,15}"|"[A-Z_]{1,15}")$`)
+	consonants = regexp.MustCompile(`(?i)[b-df-hj-np-tv-xz]{4}`)
+	number     = regexp.MustCompile(`^(?:-?\d+(?:\.\d+)?|"-?\d+\.\d+"|"\d{1,3}")$`)
+)
+
+// learn explains the given literals, which the sample a of a field has, and b lacks.
+func (f *habit) learn(literals []string, a, b sample) {
+	var amounts []float64
+	for _, literal := range literals {
+		switch raw := bytesOf(unquote(literal)); {
+		case raw != nil:
+			isAlike := func(other string) bool {
+				second := bytesOf(unquote(other))
+				return isMessage(raw) && isMessage(second) || shareBytes(raw, second)
+			}
+			f.varies, f.isOpaque = true, f.isOpaque || !f.varies && !slices.ContainsFunc(b.without(a), isAlike)
+		case number.MatchString(literal) && !isID(literal, a, b):
+			amounts = append(amounts, valueOf(literal))
+		case !decision.MatchString(literal) || consonants.MatchString(literal):
+			f.varies = true
+		}
+	}
+	var others []float64
+	for _, literal := range b.without(a) {
+		if number.MatchString(literal) {
+			others = append(others, valueOf(literal))
+		}
+	}
+	slices.Sort(amounts)
+	slices.Sort(others)
+	for i := 0; i < len(amounts) && len(amounts) == len(others); i++ {
+		f.addAmount(amounts[i], others[i], a)
+	}
+}
+
+func valueOf(literal string) float64 {
+	n, _ := strconv.ParseFloat(unquote(literal), 64)
+	return n
+}
+
+// Varied is how far ahead of the first undisturbed run the sequences of the others are.
+const Varied = 500
+
+// isID reports whether a number that differs between runs is an ID. A small one or one with a
+// fraction is not, and neither is one that replaces a number of the seed, unless a sequence has made it.
+func isID(literal string, a, b sample) bool {
+	n := math.Abs(valueOf(literal))
+	if _, isSerial := b[fmt.Sprint(int64(n)+Varied)]; isSerial || n >= 1<<32 && !strings.Contains(literal, ".") {
+		return true
+	}
+	return n >= 1000 && !strings.Contains(literal, ".") && len(a.replaced()) == 0
+}
+
+// replaced returns the numbers in the rows of the seed that the run has changed.
+func (s sample) replaced() (numbers []float64) {
+	for literal, e := range s {
+		if e.IsRemoved && number.MatchString(literal) {
+			numbers = append(numbers, valueOf(literal))
+		}
+	}
+	return numbers
+}
+
+// addAmount takes x and y for the same amount, if they differ much less than x does from what was there before.
+// To apply or to lose the change then leads far outside their spread.
+func (f *habit) addAmount(x, y float64, s sample) {
+	width, change := math.Abs(x-y), math.Abs(x)
+	for literal := range s {
+		if before := valueOf(literal); before != x {
+			change = min(change, math.Abs(x-before))
+		}
+	}
+	if width > change/10 {
+		return
+	}
+	next := spread{min(x, y) - width, max(x, y) + width}
+	f.amounts = slices.DeleteFunc(slices.Clone(f.amounts), func(s spread) bool {
+		overlaps := s.lo <= next.hi && next.lo <= s.hi
+		if overlaps {
+			next = spread{min(s.lo, next.lo), max(s.hi, next.hi)}
+		}
+		return overlaps
+	})
+	f.amounts = append(f.amounts, next)
 }

@@ -6,6 +6,8 @@ import (
 	"encoding/base64"
 	"encoding/hex"
 	"encoding/json"
+	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -29,9 +31,11 @@ type Entry struct {
 	// IsRemoved reports whether the row was there at the start, and is not any longer.
 	// An update removes one row and adds another.
 	IsRemoved bool
+	// Clock is that of its run, when the entry was read.
+	Clock Clock
 }
 
-// A Result is the difference between the start of a run and a later moment.
+// A Result is the difference between the start of a run and a later moment. Its messages are in the order of their publishes.
 type Result []Entry
 
 // A Seed counts the rows that each table has at the start, by their JSON.
@@ -56,7 +60,7 @@ func (s Seed) Changes(tables map[string][]string) (changes Result) {
 		for table, rows := range from {
 			for row, count := range rows {
 				for range count - without[table][row] {
-					changes = append(changes, Entry{table, flatten("value", []byte(row)), isRemoved})
+					changes = append(changes, Entry{Source: table, Row: flatten("value", []byte(row)), IsRemoved: isRemoved})
 				}
 			}
 		}
@@ -75,54 +79,57 @@ func Message(body any) (Row, error) {
 	return flatten("body", encoded), err
 }
 
-// The fields of a message on a broker that are not in its body.
+// Describe returns the text of a message of the test.
+func Describe(message any) string {
+	row, err := Message(message)
+	maps.DeleteFunc(row, func(name, _ string) bool { return strings.HasSuffix(name, encodingField) })
+	switch {
+	case err != nil, row["body"] == "{}": // it has a function, or no exported field
+		return fmt.Sprintf("%+v", message)
+	case len(row) == 1 && row["body"] != "":
+		return row["body"]
+	}
+	return row.String()
+}
+
+// These name what is not in a body or a column: the parts of a message on a broker, and how the JSON in a field is encoded.
 const (
-	keyField = "(key)"
-	idField  = "(id)"
+	keyField      = "(key)"
+	idField       = "(id)"
+	headerPrefix  = "(header)."
+	encodingField = "(encoding)"
 )
 
 // Envelope returns the row for a message on a broker.
-func Envelope(key, id string, body []byte) Row {
+func Envelope(key, id string, headers map[string]string, body []byte) Row {
 	row := protobufFields(body)
 	if row == nil {
 		row = flatten("body", []byte(quote(textOf(body))))
 	}
-	for name, value := range map[string]string{keyField: key, idField: id} {
+	add := func(name, value string) {
 		if value != "" {
 			row[name] = quote(textOf([]byte(value)))
 		}
 	}
+	add(keyField, key)
+	add(idField, id)
+	for name, value := range headers {
+		add(headerPrefix+name, value)
+	}
 	return row
-}
-
-// Parts returns the entries for the JSON of a state: one for each key or element.
-// A key is stored as a value, so that a generated one can be masked.
-func Parts(source string, encoded []byte) (parts Result) {
-	var byKey map[string]json.RawMessage
-	var list []json.RawMessage
-	if json.Unmarshal(encoded, &byKey) != nil && json.Unmarshal(encoded, &list) != nil {
-		list = append(list, encoded)
-	}
-	for key, value := range byKey {
-		list = append(list, []byte(`{"key":`+quote(key)+`,"value":`+string(value)+"}"))
-	}
-	for _, part := range list {
-		parts = append(parts, Entry{Source: source, Row: flatten("value", part)})
-	}
-	return parts
 }
 
 // flatten returns the fields of a JSON object. Any other value becomes the field name.
 func flatten(name string, encoded []byte) Row {
 	row := Row{}
-	row.add("", encoded)
+	row.add("", encoded, name != "body")
 	if value, ok := row[""]; ok {
 		return Row{name: value}
 	}
 	return row
 }
 
-func (r Row) add(name string, value json.RawMessage) {
+func (r Row) add(name string, value json.RawMessage, isTable bool) {
 	below := func(key string) string { return strings.TrimPrefix(name+"."+key, ".") }
 	var fields map[string]json.RawMessage
 	var elements []json.RawMessage
@@ -131,17 +138,21 @@ func (r Row) add(name string, value json.RawMessage) {
 	case len(value) == 0:
 	case value[0] == '{' && json.Unmarshal(value, &fields) == nil && len(fields) > 0:
 		for key, field := range fields {
-			r.add(below(key), field)
+			r.add(below(key), field, isTable)
 		}
 	case value[0] == '[' && json.Unmarshal(value, &elements) == nil && len(elements) > 0:
 		for i, element := range elements {
-			r.add(below(strconv.Itoa(i)), element)
+			r.add(below(strconv.Itoa(i)), element, isTable)
 		}
 	case value[0] == '"' && json.Unmarshal(value, &text) == nil:
-		if text = decode(text); isDocument(text) {
-			r.add(name, []byte(text))
-		} else {
+		text, encoding := decode(text)
+		if !isDocument(text) {
 			r[name] = quote(text)
+			return
+		}
+		// Readers do not notice whether a whole body or column is text or bytes.
+		if r.add(name, []byte(text), isTable); encoding == "base64" || strings.Contains(name, ".") || name != "" && !isTable {
+			r[below(encodingField)] = quote(encoding)
 		}
 	default:
 		r[name] = string(value)
@@ -149,18 +160,18 @@ func (r Row) add(name string, value json.RawMessage) {
 }
 
 // decode undoes the encodings of bytes: that of bytea, and that of Go if they hold a JSON object.
-func decode(text string) string {
+func decode(text string) (decoded, encoding string) {
 	if digits, ok := strings.CutPrefix(text, `\x`); ok {
 		if raw, err := hex.DecodeString(digits); err == nil {
-			return textOf(raw)
+			return textOf(raw), "hex"
 		}
 	}
 	if strings.HasPrefix(text, "eyJ") {
 		if raw, err := base64.StdEncoding.DecodeString(text); err == nil && json.Valid(raw) {
-			return string(raw)
+			return string(raw), "base64"
 		}
 	}
-	return text
+	return text, "string"
 }
 
 func textOf(raw []byte) string {
@@ -183,13 +194,69 @@ func quote(text string) string {
 	return strings.TrimSuffix(b.String(), "\n")
 }
 
-// String returns r as a JSON object, with its fields in order.
-func (r Row) String() string {
-	var fields []string
-	for _, name := range sortedKeys(r) {
-		fields = append(fields, quote(name)+": "+r[name])
+// unquote returns the text of a literal.
+func unquote(literal string) (text string) {
+	if !strings.Contains(literal, `\`) || json.Unmarshal([]byte(literal), &text) != nil {
+		return strings.TrimSuffix(strings.TrimPrefix(literal, `"`), `"`)
 	}
-	return "{" + strings.Join(fields, ", ") + "}"
+	return text
+}
+
+// isBlank reports whether a literal is absent, or a zero value.
+func isBlank(literal string) bool {
+	return slices.Contains([]string{"", "null", `""`, "0", "false", "{}", "[]"}, literal) || strings.HasPrefix(literal, `"0001-01-01`)
+}
+
+// String returns r as a JSON object, with its fields in order, and then its headers.
+func (r Row) String() string {
+	var fields, headers []string
+	for _, name := range sortedKeys(r) {
+		if text := quote(name) + ": " + r[name]; strings.HasPrefix(name, headerPrefix) {
+			headers = append(headers, text)
+		} else {
+			fields = append(fields, text)
+		}
+	}
+	return "{" + strings.Join(append(fields, headers...), ", ") + "}"
+}
+
+// At returns a copy of r that was read at the given clock.
+func (r Result) At(c Clock) Result {
+	r = slices.Clone(r)
+	for i := range r {
+		r[i].Clock = c
+	}
+	return r
+}
+
+// rewrite returns a copy of r in which each literal is replaced.
+func (r Result) rewrite(with func(e Entry, name string) string) Result {
+	r = slices.Clone(r)
+	for i, e := range r {
+		r[i].Row = make(Row, len(e.Row))
+		for _, name := range sortedKeys(e.Row) {
+			r[i].Row[name] = with(e, name)
+		}
+	}
+	return r
+}
+
+// Writes reports whether r changes a source, or gives one of its fields another value than a zero.
+func (r Result) Writes(source, field string) bool {
+	counts := map[string]int{}
+	for _, e := range r {
+		switch {
+		case e.Source != source:
+		case field == "":
+			return true
+		case isBlank(e.Row[field]):
+		case e.IsRemoved:
+			counts[e.Row[field]]--
+		default:
+			counts[e.Row[field]]++
+		}
+	}
+	return slices.ContainsFunc(sortedKeys(counts), func(literal string) bool { return counts[literal] != 0 })
 }
 
 // Count returns the number of rows that r adds to the sources which match one of the patterns.

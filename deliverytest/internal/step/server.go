@@ -99,8 +99,8 @@ type Host interface {
 	// Send returns when d has been sent.
 	Send(d Delivery) error
 	// State returns the value with the given name, which all processes of the run share. The first call creates it.
-	// What encode returns is a part of the result, unless that function is nil.
-	State(name string, create func() (value any, encode func() ([]byte, error))) any
+	// What read returns is a part of the result, unless that function is nil.
+	State(name string, create func() (value any, read func() (any, error))) any
 	// Refuse ends the run, since the test is at fault.
 	Refuse(why string)
 }

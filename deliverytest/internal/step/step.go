@@ -7,6 +7,7 @@ package step
 import (
 	"fmt"
 	"slices"
+	"strings"
 )
 
 // A Kind says what a step does.
@@ -55,6 +56,18 @@ func (s Step) IsStatement() bool { return s.Kind >= Query }
 
 // IsControl reports whether s begins or ends a transaction.
 func (s Step) IsControl() bool { return s.Kind == Begin || s.Kind == Commit || s.Kind == Rollback }
+
+// VerbAndTable returns the parts of the name of a statement. Both are empty for any other step.
+func (s Step) VerbAndTable() (verb, table string) {
+	if s.IsStatement() {
+		verb, table, _ = strings.Cut(strings.TrimPrefix(strings.TrimPrefix(s.Name, "relay "), "poll "), " ")
+		table, _, _ = strings.Cut(table, " ")
+	}
+	if s.IsControl() {
+		return verb, ""
+	}
+	return verb, table
+}
 
 // Is returns a function that reports whether a step is of the given kind.
 func Is(kind Kind) func(Step) bool { return func(s Step) bool { return s.Kind == kind } }

@@ -39,6 +39,19 @@ func TestKinds(t *testing.T) {
 	}
 }
 
+func TestVerbAndTable(t *testing.T) {
+	for want, s := range map[[2]string]Step{
+		{"UPDATE", "a"}: {Kind: Write, Name: "relay UPDATE a (2)"},
+		{"SELECT", "a"}: {Kind: Poll, Name: "poll SELECT a"},
+		{"COMMIT", ""}:  {Kind: Commit, Name: "COMMIT after UPDATE a"},
+		{}:              {Kind: Publish, Name: "publish a"},
+	} {
+		if verb, table := s.VerbAndTable(); [2]string{verb, table} != want {
+			t.Errorf("%s: got %q and %q", s.Name, verb, table)
+		}
+	}
+}
+
 func TestRouted(t *testing.T) {
 	w := NewWork(0, false)
 	for _, topic := range []string{"own", "foreign", "later"} {

@@ -19,7 +19,8 @@ import (
 
 // TestPayments runs the real server, and kills it at each step. A request must
 // have both its change and its event, or neither. The test finds the relay by
-// itself, so it stays the same after the repair. Let that relay poll each second.
+// itself, so it stays the same after the repair. Let that relay poll each second,
+// and give its events an ID, by which consumers can tell a copy.
 //
 // If a message causes the change, and not a request, send it as the example
 // "acknowledgement" does. Each address of the program must be one from p.

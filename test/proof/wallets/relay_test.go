@@ -16,6 +16,7 @@ import (
 
 // TestRelay runs the real relay, and stores events for it. Each must reach the
 // broker after a crash, a failure or an outage, and only once if two relays run.
+// A copy that follows a fault needs an ID, such as the header outbox-id.
 // Let the relay poll each second, and give it a short backoff.
 func TestRelay(t *testing.T) {
 	deliverytest.Service[string]{

@@ -4,11 +4,13 @@ package wallets
 
 import (
 	"context"
+	"fmt"
 	"encoding/json"
 	"log"
 	"time"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 	"github.com/rabbitmq/amqp091-go"
 	"github.com/segmentio/kafka-go"
@@ -39,7 +41,8 @@ func (w Wallets) RelayPayments() {
 			if err := tx.QueryRow(ctx, `SELECT id, payload FROM payments_outbox ORDER BY id LIMIT 1 FOR UPDATE`).Scan(&id, &payload); err != nil {
 				return err
 			}
-			if err := w.Writer.WriteMessages(ctx, kafka.Message{Topic: "payments", Value: payload}); err != nil {
+			headers := []kafka.Header{{Key: "outbox-id", Value: fmt.Append(nil, id)}} // so that consumers can tell a copy
+			if err := w.Writer.WriteMessages(ctx, kafka.Message{Topic: "payments", Value: payload, Headers: headers}); err != nil {
 				return err
 			}
 			_, err := tx.Exec(ctx, `DELETE FROM payments_outbox WHERE id = $1`, id)
@@ -68,7 +71,7 @@ func (w Wallets) Relay(js jetstream.JetStream) {
 			if err := tx.QueryRow(ctx, `SELECT id, topic, payload FROM outbox ORDER BY id LIMIT 1 FOR UPDATE`).Scan(&id, &topic, &payload); err != nil {
 				return err
 			}
-			if _, err := js.Publish(ctx, topic, []byte(payload)); err != nil {
+			if _, err := js.PublishMsg(ctx, &nats.Msg{Subject: topic, Data: []byte(payload), Header: nats.Header{"outbox-id": {fmt.Sprint(id)}}}); err != nil {
 				return err
 			}
 			_, err := tx.Exec(ctx, `DELETE FROM outbox WHERE id = $1`, id)

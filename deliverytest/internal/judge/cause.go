@@ -1,0 +1,180 @@
+package judge
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/plan"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/result"
+)
+
+// This file groups the failed runs of a test by their causes.
+//
+// A symptom is one harm under related checks. Two symptoms have the same cause if some run shows both, unless
+// their natures differ: a crash may show a loss beside what each duplicate does, and those are two bugs.
+// The acceptance of a cause lists each of its harms with just the checks that have shown it.
+
+// A symptom is a harm with the runs that show it. family names the checks that count as related.
+type symptom struct {
+	harm
+	family string
+	runs   []*failure
+}
+
+// A cause is a group of symptoms.
+type cause []*symptom
+
+// familyOf returns the same name for the checks under which one bug does the same harm.
+func (j *Judge) familyOf(f *failure, h harm) string {
+	isShownBy := func(class []string, h harm) bool {
+		return slices.ContainsFunc(j.failed, func(f *failure) bool {
+			return slices.Contains(class, f.Check) && slices.ContainsFunc(f.harms, func(other harm) bool { return other.name == h.name })
+		})
+	}
+	// The loser of a race does its work again, and so shows what a redelivery does. Any other harm of a race is a bug of its own.
+	check, hasOwnHarm := f.Check, slices.ContainsFunc(f.harms, func(h harm) bool { return !isShownBy(checksOf[anyFault], h) })
+	isOfAgain := h.Kind == result.Extra || h.Kind == result.Copy || isShownBy([]string{plan.DuplicateCheck}, h) || check != plan.RaceCheck && !hasOwnHarm
+	switch isRace := strings.HasSuffix(check, plan.RaceCheck); {
+	case h.isLastUse, h.name == earlyAck:
+		return ""
+	case isRace && isOfAgain, !isRace && slices.Contains(checksOf[redelivery], check):
+		return redelivery
+	}
+	return check
+}
+
+// A nature tells apart the symptoms of different bugs.
+type nature struct{ isCopy, isLastUse, isDoubt, isOfAgain bool }
+
+func (s *symptom) nature() nature {
+	return nature{s.Kind == result.Copy, s.isLastUse, s.isDoubt(), slices.Contains(s.checks(), plan.DuplicateCheck)}
+}
+
+func (s *symptom) checks() (checks []string) {
+	for _, f := range s.runs {
+		checks = addNew(checks, f.Check)
+	}
+	return checks
+}
+
+// class returns the narrowest names for the checks that show s.
+func (s *symptom) class() string {
+	checks := s.checks()
+	others := func(class string) []string {
+		return slices.DeleteFunc(slices.Clone(checks), func(check string) bool { return slices.Contains(checksOf[class], check) })
+	}
+	switch faults := len(checks) - len(others(anyFault)); {
+	case faults > 0 && slices.Contains(checks, plan.DuplicateCheck):
+		checks = append([]string{redelivery}, others(redelivery)...)
+	case faults > 1:
+		checks = append([]string{anyFault}, others(anyFault)...)
+	}
+	return strings.Join(checks, ", ")
+}
+
+// shareCause reports whether one bug explains both symptoms.
+func (j *Judge) shareCause(a, b *symptom) bool {
+	isSwallowed := func(s *symptom) bool {
+		return !slices.ContainsFunc(s.runs, func(f *failure) bool { return !f.IsSwallowed })
+	}
+	// Whether half a request shows as an extra row or as a missing one depends on its step.
+	isHalf := func(s *symptom) bool {
+		return slices.ContainsFunc(s.runs, func(f *failure) bool { return len(f.Want) > 1 && j.Question == plan.Requests })
+	}
+	inBoth := slices.ContainsFunc(a.runs, func(f *failure) bool { return slices.Contains(b.runs, f) })
+	return a.nature() == b.nature() && (inBoth || a.family == b.family && (isSwallowed(a) && isSwallowed(b) || isHalf(a) && isHalf(b)))
+}
+
+// Causes returns a report for each cause of the failures so far.
+func (j *Judge) Causes() (reports []string) {
+	var symptoms []*symptom
+	for _, f := range j.failed {
+		for _, h := range f.harms {
+			family := j.familyOf(f, h)
+			i := slices.IndexFunc(symptoms, func(s *symptom) bool { return s.name == h.name && s.family == family })
+			if i < 0 {
+				i, symptoms = len(symptoms), append(symptoms, &symptom{harm: h, family: family})
+			}
+			symptoms[i].runs = addNew(symptoms[i].runs, f)
+		}
+	}
+	for len(symptoms) > 0 {
+		c, rest := cause{symptoms[0]}, symptoms[1:]
+		for i := 0; i < len(c); i++ {
+			rest = slices.DeleteFunc(rest, func(s *symptom) bool {
+				isShared := j.shareCause(c[i], s)
+				if isShared {
+					c = append(c, s)
+				}
+				return isShared
+			})
+		}
+		reports, symptoms = append(reports, j.report(c)), rest
+	}
+	return reports
+}
+
+// report tells the story of the first run that shows most of c.
+func (j *Judge) report(c cause) string {
+	var shown *failure
+	var harms []harm
+	runs := 0
+	for _, f := range j.failed {
+		own := slices.DeleteFunc(slices.Clone(f.harms), func(h harm) bool {
+			return !slices.ContainsFunc(c, func(s *symptom) bool { return s.name == h.name && slices.Contains(s.runs, f) })
+		})
+		if runs += min(1, len(own)); len(own) > len(harms) {
+			shown, harms = f, own
+		}
+	}
+	lines := []string{describe(shown.Trial, harms, 10)}
+	if len(shown.Want) > 1 && j.Question == plan.Requests && shown.Err == nil && harms[0].Kind != result.Copy {
+		lines = append(lines, "The request has neither all of its effects nor none.")
+	}
+	if shown.IsStranded {
+		lines = append(lines, "The relay has left a row unfinished. If a slower loop frees it, raise Timeout.")
+	}
+	lines = append(lines, "What happened (each letter is a process):", strings.TrimSuffix(shown.Story.Located(j.Locate), "\n"))
+	if runs > 1 {
+		lines = append(lines, fmt.Sprintf("This cause fails %d runs.", runs))
+	}
+	lines = append(lines, fmt.Sprintf("To repeat this run: go test -run '%s'", shown.pattern))
+	return strings.Join(append(lines, c.advice()...), "\n")
+}
+
+// advice says how a test can tolerate c.
+func (c cause) advice() (lines []string) {
+	var classes, ignorable []string
+	harms, hasExtra := map[string][]string{}, false
+	for _, s := range c {
+		switch name := fmt.Sprintf("%q", s.Pattern()); {
+		case s.name == string(TimedOut): // to accept that would hide whatever the run would have shown
+			continue
+		case s.isLastUse, s.IsHeader(), result.IsAttempts(s.Source, s.Field):
+			ignorable = addNew(ignorable, name)
+		}
+		classes, harms[s.class()] = addNew(classes, s.class()), append(harms[s.class()], s.name)
+		hasExtra = hasExtra || s.Kind == result.Extra && s.runs[0].Fault.Kind != nil && !slices.Concat(s.runs[0].Want...).Writes(s.Source, "")
+	}
+	for i, class := range classes {
+		classes[i] += ": " + strings.Join(harms[class], ", ")
+	}
+	switch what := strings.Join(classes, "; "); {
+	case what == "":
+		return nil
+	case c[0].isLastUse:
+		return []string{"If that only records a time of last use, add to Ignore: " + strings.Join(ignorable, ", ")}
+	case c[0].name == earlyAck:
+		what = earlyAck
+		fallthrough
+	default:
+		lines = []string{fmt.Sprintf("If this is intended: .Accept(%q, %q)", what, Placeholder)}
+	}
+	if len(ignorable) > 0 {
+		return append(lines, "If it only describes an attempt, add to Ignore instead: "+strings.Join(ignorable, ", "))
+	} else if hasExtra {
+		return append(lines, "If what is extra is a dead letter or a log, list it in DeadLetters or Ignore.")
+	}
+	return lines
+}

@@ -1,0 +1,112 @@
+// Package source finds the line of code that has made a step.
+package source
+
+import (
+	"fmt"
+	"go/scanner"
+	"go/token"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"runtime"
+	"strconv"
+	"strings"
+	"sync"
+)
+
+// An Index knows the calls that a test has wrapped, and the strings in the sources of its modules. It is safe for concurrent use.
+type Index struct {
+	mu sync.Mutex
+	// lines holds the position for each text, or "" if there are several. modules reports whether each has been read.
+	lines   map[string]string
+	modules map[string]bool
+}
+
+// NewIndex returns an index of the module that dir belongs to.
+func NewIndex(dir string) *Index {
+	x := &Index{lines: map[string]string{}, modules: map[string]bool{}}
+	x.AddModule(dir)
+	return x
+}
+
+// AddModule adds the module that dir belongs to, if any. It is read when a line is first asked for.
+func (x *Index) AddModule(dir string) {
+	for ; dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
+		if _, err := os.Stat(filepath.Join(dir, "go.mod")); err == nil {
+			x.mu.Lock()
+			defer x.mu.Unlock()
+			if !x.modules[dir] {
+				x.modules[dir] = false
+			}
+			return
+		}
+	}
+}
+
+// AddCall records that the caller of its caller makes the step with the given text. It prefers the code under test to a fake that it calls.
+func (x *Index) AddCall(text string) {
+	stack := make([]uintptr, 4)
+	frames := runtime.CallersFrames(stack[:runtime.Callers(3, stack)])
+	at, _ := frames.Next()
+	for f := at; f.File != "" && !strings.Contains(f.Function, "/deliverytest"); f, _ = frames.Next() {
+		if !strings.HasSuffix(f.File, "_test.go") {
+			at = f
+			break
+		}
+	}
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	x.add(text, at.File, at.Line)
+}
+
+func (x *Index) add(text, file string, line int) {
+	at := fmt.Sprintf("%s:%d", filepath.Base(file), line)
+	if earlier, isKnown := x.lines[text]; isKnown && earlier != at {
+		at = ""
+	}
+	x.lines[text] = at
+}
+
+// Locate returns the file and line of the step with the given text, or "" unless there is just one.
+func (x *Index) Locate(text string) string {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	for dir, isRead := range x.modules {
+		if x.modules[dir] = true; !isRead {
+			x.read(dir)
+		}
+	}
+	return x.lines[text]
+}
+
+var (
+	comment   = regexp.MustCompile(`--[^\n]*|(?s:/\*.*?\*/)`)
+	statement = regexp.MustCompile(`(?i)^(?:SELECT|INSERT|UPDATE|DELETE|WITH|CALL|MERGE) `)
+)
+
+// read adds the statements in the Go files below root. A file that cannot be read only leaves its lines unknown.
+func (x *Index) read(root string) {
+	filepath.WalkDir(root, func(name string, entry fs.DirEntry, err error) error {
+		switch base := filepath.Base(name); {
+		case err != nil, name == root:
+		case entry.IsDir() && (base[0] == '.' || base == "vendor" || base == "testdata" || base == "node_modules"):
+			return filepath.SkipDir
+		case strings.HasSuffix(name, ".go"):
+			code, _ := os.ReadFile(name)
+			file := token.NewFileSet().AddFile(name, -1, len(code))
+			var s scanner.Scanner
+			s.Init(file, code, nil, 0)
+			for at, kind, literal := s.Scan(); kind != token.EOF; at, kind, literal = s.Scan() {
+				if kind != token.STRING {
+					continue
+				}
+				text, _ := strconv.Unquote(literal)
+				if text = strings.Join(strings.Fields(comment.ReplaceAllString(text, " ")), " "); statement.MatchString(text) {
+					x.add(text, name, file.Line(at))
+				}
+			}
+		}
+		return nil
+	})
+}

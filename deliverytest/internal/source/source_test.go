@@ -1,0 +1,26 @@
+package source
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+func TestLocate(t *testing.T) {
+	dir := t.TempDir()
+	for name, text := range map[string]string{
+		"go.mod": "module m",
+		"a.go":   "package m\n\nconst a = `-- name: A\nUPDATE a\n\tSET n = 1`\nconst b = \"SELECT b\"",
+		"b.go":   "package m\nconst c = \"SELECT b\"",
+	} {
+		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o666); err != nil {
+			t.Fatal(err)
+		}
+	}
+	x := NewIndex(filepath.Join(dir, "cmd"))
+	func() { x.AddCall("cache SET") }()
+	if a, b, call := x.Locate("UPDATE a SET n = 1"), x.Locate("SELECT b"), x.Locate("cache SET"); a != "a.go:3" || b != "" || !strings.HasPrefix(call, "source_test.go:") {
+		t.Errorf("got %q, %q and %q", a, b, call)
+	}
+}
