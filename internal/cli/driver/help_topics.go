@@ -69,16 +69,16 @@ Start, and pass that as Program.Dir. Give it p.FreePort() for each port.
 Then:
   1. Before the repair, run DELIVERYTEST_RECORD=1 go test -run NAME. That writes
      the undisturbed result to testdata/deliverytest. Read it, and commit it.
-  2. See the test fail for the fault of the finding. Each failure prints its
-     steps, and the command that repeats it alone.
+  2. See the test fail for the fault of the finding. Each cause prints its
+     steps, and the command that repeats one of its runs.
   3. Repair the code, and see the test pass without recording. New tables and
      columns do not count. Record again only for a difference that you intend,
      such as rows in an outbox that the old code had already.
 
-A failure also prints the call of Accept that tolerates it, for a reason that you
-give. List what does not matter, such as a trace ID, in Ignore. A pass covers
-only the messages that you send, with one fault in each run. It compares the
-body, key and ID of a published message, but no other header.
+A cause also prints the call of Accept that tolerates it, for a reason that you
+give. List what does not matter, such as a time of last use, in Ignore. A pass
+covers only the messages that you send, with one fault in each run. It compares
+all that undisturbed runs agree on, also headers and the order of a key's events.
 For the rest, run: go doc -all github.com/deliverylint/deliverylint/deliverytest
 `)
 }
