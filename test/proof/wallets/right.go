@@ -4,8 +4,8 @@ package wallets
 
 import (
 	"context"
-	"fmt"
 	"encoding/json"
+	"fmt"
 	"log"
 	"time"
 
