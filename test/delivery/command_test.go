@@ -3,6 +3,7 @@ package delivery
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"net"
 	"os"
@@ -43,6 +44,16 @@ func commandCases() []testCase {
 			}
 		})
 	}
+	withJanitor := func(delay string) testCase {
+		l := lockers{client: "nats", role: "relay", flaw: "none", env: []string{"TICK=1s"}}
+		return with("a second command after "+delay, l, firstRequest+"^crash_at_publish", "", func(s *deliverytest.Service[string]) {
+			s.Start = func(p *deliverytest.Process) (deliverytest.Handler[string], error) {
+				handle, err := l.start(p)
+				env := []string{"ROLE=janitor", "DELAY=" + delay, "DATABASE=" + p.URL()}
+				return handle, errors.Join(err, p.Run(deliverytest.Program{Path: os.Getenv(lockersVariable), Env: env}))
+			}
+		})
+	}
 	occupied := lockers{client: "franz-go", role: "server", port: fixedPort + 1}
 	return []testCase{
 		with("a fixed port", lockers{client: "franz-go", role: "server", flaw: "mark-first", port: fixedPort}, firstRequest+"^(two_relays|failure_at_publish)",
@@ -74,6 +85,9 @@ func commandCases() []testCase {
 		with("an accepted early acknowledgement", lockers{client: "amqp", role: "consumer", flaw: "auto-ack"}, "", "", func(s *deliverytest.Service[string]) {
 			*s = s.Accept("early acknowledgement", "a test").Accept("fault: missing bookings", "a test").Accept("fault: lockers.free", "a test").Accept("fault: lockers.twice", "a test")
 		}),
+		withJanitor("1s"),
+		withJanitor("4s"),
+		with("a printed password", lockers{client: "nats", role: "talker"}, "", `A connects to postgres://\w+:xxxxx@127`, nil),
 		running("no path", deliverytest.Program{}, "the Program has no Path"),
 		running("a missing path", deliverytest.Program{Path: "missing"}, "missing: no such file"),
 		running("no main package", deliverytest.Program{Path: "."}, "holds the package delivery, and not a main package"),

@@ -51,6 +51,7 @@ func misuseCases() []testCase {
 		{name: "onlyClaims", fails: "message 1 succeeds, but changes only inbox", test: messages(newService("", credit), event{ID: "e1", Account: "nobody"})},
 		{name: "noStatement", fails: "sends no statement through Process.URL", test: of(func(_ context.Context, a *app, e event) error { return a.Publish("sms", e) })},
 		{name: "alwaysFails", fails: "with nothing disturbed, message 1 fails: broken", test: of(func(context.Context, *app, event) error { return errors.New("broken") })},
+		{name: "errorWithPassword", fails: `message 1 fails: cannot use postgres://\w+:xxxxx@127`, test: of(func(_ context.Context, a *app, _ event) error { return errors.New("cannot use " + a.URL()) })},
 		{name: "randomDecision", fails: `two runs end differently.*accounts.status is "declined", but should be "approved"`, test: of(func(ctx context.Context, a *app, e event) error {
 			e.Status = []string{"declined", "approved"}[runs.Add(1)%2]
 			return setStatus(ctx, a, e)

@@ -190,7 +190,7 @@ var sample = []string{
 	"nats consumer early", "nats relay careless", "nats relay transient",
 
 	"kafka-go in a careless function", "amqp in a function", "nats in a function",
-	"a fixed port", "a fixed port that something else has", "no inherited variable", "another database", "no RabbitMQ",
+	"a fixed port", "a fixed port that something else has", "no inherited variable", "a printed password", "another database", "no RabbitMQ",
 	"a Sender without a program", "no path", "a missing path", "no main package", "a variable without a value", "a main package",
 }
 

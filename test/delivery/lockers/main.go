@@ -56,6 +56,11 @@ func main() {
 	case "forwarder":
 		go relay(c.publisher())
 		c.consume()
+	case "janitor": // it starts late, and then only polls
+		time.Sleep(must(time.ParseDuration(os.Getenv("DELAY"))))
+		repeat(time.Second, "UPDATE bookings SET id = '' WHERE id IS NULL")
+	case "talker":
+		log.Printf("connects to %s", os.Getenv("DATABASE"))
 	case "server":
 		serve(c.publisher())
 	}
