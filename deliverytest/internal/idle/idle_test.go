@@ -154,22 +154,24 @@ func TestNewStatementMayComeAgain(t *testing.T) {
 
 func TestQuiet(t *testing.T) {
 	for _, test := range []struct {
-		name  string
-		watch Watch
-		lag   time.Duration
-		fault *fault.Kind
-		want  time.Duration
+		name    string
+		watch   Watch
+		lag     time.Duration
+		fault   *fault.Kind
+		message int
+		want    time.Duration
 	}{
 		{name: "as a rule"},
 		{name: "without a result", watch: Watch{Mode: Undisturbed}, want: Reaction},
 		{name: "before the fault", fault: fault.Crash, want: timeout / 4},
 		{name: "before the fault, with a stranded row", watch: Watch{IsStranded: true}, fault: fault.Crash, want: timeout},
+		{name: "before the fault of a later message", fault: fault.Crash, message: 1, want: Reaction},
 		{name: "with work from memory", lag: time.Second, want: 2*time.Second + Reaction},
 		{name: "after an early acknowledgement", watch: Watch{IsUnacknowledged: true}, want: timeout / 10},
 		{name: "after one, with the usual result", watch: Watch{IsUnacknowledged: true, Mode: Usual}, want: Reaction},
 	} {
 		w, now := &test.watch, time.Unix(1000, 0)
-		w.Habits, w.Fault, w.Timeout = &Habits{lag: test.lag}, &fault.State{Fault: fault.Fault{Kind: test.fault}}, timeout
+		w.Habits, w.Fault, w.Timeout = &Habits{lag: test.lag}, &fault.State{Fault: fault.Fault{Kind: test.fault, Message: test.message}}, timeout
 		p := w.NewTracker()
 		p.Work = step.NewWork(0, false)
 		if p.Acts(now); p.Rests(1, p.Quiet(), now.Add(test.want-1)) || !p.Rests(1, p.Quiet(), now.Add(test.want)) {

@@ -213,6 +213,8 @@ func (t *Tracker) Quiet() time.Duration {
 		return 2*w.lag + Reaction
 	case w.Mode == Undisturbed: // it may turn out to work on
 		return Reaction
+	case w.Fault.Kind != nil && !w.Fault.IsHit(): // a program may leave out a step if its messages come faster than they did undisturbed
+		return Reaction
 	case w.IsUnacknowledged: // the run goes on to wait for the usual result
 		return Reaction
 	}

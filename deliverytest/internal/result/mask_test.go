@@ -230,3 +230,12 @@ func TestRandomValues(t *testing.T) {
 		}
 	}
 }
+
+func TestCreatedRowGivesID(t *testing.T) {
+	seed := map[string][]string{"orders": {`{"id": "e0"}`}}
+	event := Entry{Source: Topic + "paid", Row: Row{"body": `"e0"`}}
+	want := Result{{Source: "payments", Row: Row{"id": `"e0"`}}, event}
+	if list := NewMasks(seed, "").Diff(want, append(want, event)); len(list) != 1 || !list[0].HasID {
+		t.Errorf("got %+v", list)
+	}
+}

@@ -66,10 +66,16 @@ func (m *Masks) hasID(message row, r Result) bool {
 	return false
 }
 
-// transitions returns the IDs of the seed's rows that r has changed in more than amounts and times.
+// transitions returns the IDs of the seed's rows that r has changed in more than amounts and times, and those of the rows that it has created.
 func transitions(r Result) map[string]bool {
 	ids := map[string]bool{}
 	added, removed := subtract(r, nil)
+	for _, e := range added {
+		isOld := func(old Entry) bool { return old.Source == e.Source && old.Row["id"] == e.Row["id"] }
+		if IsTable(e.Source) && e.Source != "" && !slices.ContainsFunc(removed, isOld) {
+			ids[e.Row["id"]] = true
+		}
+	}
 	for _, old := range removed {
 		i, fields := nearest(old, added)
 		isState := func(field string) bool {
