@@ -16,7 +16,8 @@ import (
 // mayImport lists the internal packages that each folder may import. A folder without an entry is a server.
 var mayImport = map[string][]string{
 	"internal/scratch":       {},
-	"internal/command":       {"scratch"},
+	"internal/closed":        {},
+	"internal/command":       {"scratch", "closed"},
 	"internal/result":        {},
 	"internal/source":        {},
 	"internal/step":          {},
@@ -25,8 +26,8 @@ var mayImport = map[string][]string{
 	"internal/plan":          {"step", "fault"},
 	"internal/idle":          {"step", "fault", "result"},
 	"internal/judge":         {"step", "fault", "result", "plan"},
-	"internal/engine":        {"step", "fault", "result", "plan", "idle", "judge", "command"},
-	".":                      {"step", "result", "plan", "judge", "engine", "postgres", "source"},
+	"internal/engine":        {"step", "fault", "result", "plan", "idle", "judge", "command", "closed"},
+	".":                      {"step", "result", "plan", "judge", "engine", "postgres", "web", "closed", "source"},
 }
 
 var (

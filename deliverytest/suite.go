@@ -9,6 +9,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/engine"
@@ -41,6 +42,7 @@ func (s Service[M]) test(t *testing.T, q plan.Question, messages []M) {
 		if err := errors.Join(test.Close(), database.Close()); err != nil {
 			t.Error(err)
 		}
+		logNotes(t, test.Notes()...)
 	}()
 	trials, notes, err := test.Explore()
 	logNotes(t, notes...)
@@ -93,13 +95,14 @@ func (s Service[M]) validate(q plan.Question, messages int) error {
 func (s Service[M]) spec(q plan.Question, messages []M, database *step.Product, sources *source.Index) *engine.Spec {
 	spec := &engine.Spec{
 		Question: q, Ignore: s.Ignore, DeadLetters: s.DeadLetters, Timeout: s.Timeout, Attempts: s.Attempts,
-		Password: postgres.Password(), OnBuild: sources.AddModule,
+		Database: database, Password: postgres.Password(), OnBuild: sources.AddModule,
 	}
 	for _, m := range messages {
 		spec.Messages = append(spec.Messages, result.Describe(m))
 	}
+	hosts := new(sync.Map)
 	spec.Start = func(p *engine.Process) (engine.Handler, error) {
-		handle, err := s.Start(&Process{step.NewHandle(p), p, database, sources})
+		handle, err := s.Start(&Process{step.NewHandle(p), p, database, sources, hosts})
 		if err != nil || handle == nil {
 			return nil, err
 		}

@@ -23,7 +23,7 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
 )
 
-var product = &step.Product{Name: "Kafka", Open: open}
+var product = &step.Product{Name: "Kafka", Port: 9092, Open: open}
 
 // Addr returns the address of the broker for p, in the form 127.0.0.1:PORT. Call it in Start.
 //

@@ -25,7 +25,7 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
 )
 
-var product = &step.Product{Name: "NATS", Open: open}
+var product = &step.Product{Name: "NATS", Port: 4222, Open: open}
 
 // URL returns the address of the server for p, in the form nats://127.0.0.1:PORT. Call it in Start.
 func URL(p *deliverytest.Process) string {

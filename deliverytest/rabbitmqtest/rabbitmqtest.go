@@ -32,7 +32,7 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
 )
 
-var product = &step.Product{Name: "RabbitMQ", Open: open}
+var product = &step.Product{Name: "RabbitMQ", Port: 5672, Open: open}
 
 // URL returns the address of the broker for p, in the form amqp://guest:guest@127.0.0.1:PORT/.
 // Call it in Start. The service may use any other credentials and virtual host with that port.

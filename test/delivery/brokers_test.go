@@ -109,7 +109,7 @@ func testWallets[M any](t *testing.T, broker, variant string, address func(*deli
 			return err
 		},
 		Start: func(p *deliverytest.Process) (deliverytest.Handler[M], error) {
-			return sender(p), p.Run(deliverytest.Program{Path: os.Getenv(walletsVariable), Args: []string{broker, variant, address(p), p.URL()}})
+			return sender(p), p.Run(deliverytest.Program{Path: os.Getenv(walletsVariable), Args: []string{broker, variant, address(p), p.URL()}, Open: true})
 		},
 	}
 	if slices.Contains([]string{"quorum", "classic", "same-id", "new-id"}, variant) {

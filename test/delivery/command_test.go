@@ -50,7 +50,7 @@ func commandCases() []testCase {
 			s.Start = func(p *deliverytest.Process) (deliverytest.Handler[string], error) {
 				handle, err := l.start(p)
 				env := []string{"ROLE=janitor", "DELAY=" + delay, "DATABASE=" + p.URL()}
-				return handle, errors.Join(err, p.Run(deliverytest.Program{Path: os.Getenv(lockersVariable), Env: env}))
+				return handle, errors.Join(err, p.Run(deliverytest.Program{Path: os.Getenv(lockersVariable), Env: env, Open: true}))
 			}
 		})
 	}

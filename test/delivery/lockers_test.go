@@ -4,7 +4,6 @@ import (
 	"context"
 	"database/sql"
 	"fmt"
-	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -75,7 +74,7 @@ func (l lockers) service() deliverytest.Service[string] {
 
 func (l lockers) start(p *deliverytest.Process) (deliverytest.Handler[string], error) {
 	address, handle := l.broker(p)
-	program := deliverytest.Program{Path: os.Getenv(lockersVariable)}
+	program := deliverytest.Program{Path: os.Getenv(lockersVariable), Open: true}
 	switch l.role {
 	case "relay":
 		db, err := sql.Open("postgres", p.URL())
@@ -92,7 +91,7 @@ func (l lockers) start(p *deliverytest.Process) (deliverytest.Handler[string], e
 			program.Port = p.FreePort()
 		}
 		handle = func(ctx context.Context, id string) error {
-			return post(ctx, fmt.Sprintf("http://127.0.0.1:%d/?id=%s", program.Port, id))
+			return request(ctx, "POST", fmt.Sprintf("http://127.0.0.1:%d/?id=%s", program.Port, id), "", "")
 		}
 	}
 	program.Env = append([]string{
@@ -125,21 +124,6 @@ func (l lockers) broker(p *deliverytest.Process) (string, deliverytest.Handler[s
 	return kafkatest.Addr(p, "receipts"), func(ctx context.Context, id string) error {
 		return send(ctx, kafkatest.Message{Topic: "bookings", Body: id})
 	}
-}
-
-func post(ctx context.Context, url string) error {
-	request, err := http.NewRequestWithContext(ctx, http.MethodPost, url, nil)
-	if err != nil {
-		return err
-	}
-	response, err := http.DefaultClient.Do(request)
-	if err != nil {
-		return err
-	}
-	if response.Body.Close(); response.StatusCode >= 300 {
-		return fmt.Errorf("status %d", response.StatusCode)
-	}
-	return nil
 }
 
 // test asks the question that suits the role of l about s.

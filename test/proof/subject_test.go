@@ -72,7 +72,7 @@ func (s subject) start(p *deliverytest.Process) (deliverytest.Handler[string], e
 	}
 	env = append(env, "DATABASE_URL="+p.URL())
 	for i, command := range s.Commands {
-		program := deliverytest.Program{Path: command[0], Args: command[1:], Env: env}
+		program := deliverytest.Program{Path: command[0], Args: command[1:], Env: env, Open: true}
 		if i == 0 && s.Questions[0] == "Requests" {
 			program.Port = p.FreePort()
 			address := fmt.Sprint("127.0.0.1:", program.Port)

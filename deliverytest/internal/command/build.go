@@ -2,43 +2,81 @@
 package command
 
 import (
+	"bytes"
+	"encoding/json"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strings"
 	"sync"
 
+	"github.com/deliverylint/deliverylint/deliverytest/internal/closed"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/scratch"
 )
+
+// A Source says what to build.
+type Source struct {
+	// Path is absolute, and names a file or the directory of a main package.
+	Path  string
+	Flags []string
+	// MayBeOpen allows code whose connections no hook sees.
+	MayBeOpen bool
+}
 
 // A Binary is a program that can be started.
 type Binary struct {
 	Path string
 	// Root is the directory of the module that it was built from, if that is known.
 	Root string
+	// IsClosed reports whether it has the hooks of package closed.
+	IsClosed bool
 }
 
-// A Builder builds each main package once. Its zero value is ready for use.
+// A Builder builds each source once. Its zero value is ready for use.
 type Builder struct {
 	mu    sync.Mutex
 	dir   *scratch.Dir
 	built map[string]Binary
 }
 
-// Build returns the binary for an absolute path, which names a file or the directory of a main package.
-func (b *Builder) Build(path string) (Binary, error) {
+// A listed is a package in the output of go list.
+type listed struct {
+	closed.Package
+	Name, Root string
+	EmbedFiles []string
+	Module     struct {
+		Dir, GoMod string
+		Main       bool
+		Replace    *struct{}
+	}
+}
+
+const setOpen = "To run it all the same, set Open in the Program"
+
+// Build returns the binary for s.
+func (b *Builder) Build(s Source) (Binary, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if binary, ok := b.built[path]; ok {
+	key := fmt.Sprintf("%#v", s)
+	if binary, ok := b.built[key]; ok {
 		return binary, nil
 	}
-	touchModules(path)
-	os.Stat(asInput(path))
-	info, err := os.Stat(path)
-	if err != nil || !info.IsDir() {
-		return Binary{Path: path}, err
+	touchModules(s.Path)
+	os.Stat(asInput(s.Path))
+	switch info, err := os.Stat(s.Path); {
+	case err != nil:
+		return Binary{}, err
+	case !info.IsDir() && !s.MayBeOpen:
+		return Binary{}, fmt.Errorf("%s is a binary, so nothing keeps it from the hosts in its configuration. Pass the directory of its main package, with any BuildFlags. %s", s.Path, setOpen)
+	case !info.IsDir():
+		return Binary{Path: s.Path}, nil
+	}
+	packages, err := list(s)
+	if err != nil {
+		return Binary{}, err
 	}
 	if b.dir == nil {
 		if b.dir, err = scratch.New(os.TempDir(), "program"); err != nil {
@@ -46,36 +84,101 @@ func (b *Builder) Build(path string) (Binary, error) {
 		}
 		b.built = map[string]Binary{}
 	}
-	described, err := goCommand(path, nil, "list", "-f", "{{.Name}} {{with .Module}}{{.Dir}}{{end}}", ".")
+	dir, err := os.MkdirTemp(b.dir.Path, "")
 	if err != nil {
 		return Binary{}, err
 	}
-	name, root, _ := strings.Cut(described, " ")
-	if name != "main" {
-		return Binary{}, fmt.Errorf("%s holds the package %s, and not a main package", path, name)
-	}
-	binary := Binary{filepath.Join(b.dir.Path, fmt.Sprintf("%d-%s", len(b.built), filepath.Base(path))), root}
+	binary := Binary{filepath.Join(dir, filepath.Base(s.Path)+".bin"), packages[len(packages)-1].Module.Dir, true}
 	if runtime.GOOS == "windows" {
 		binary.Path += ".exe"
 	}
-	work := []string{"GOTMPDIR=" + b.dir.Path} // a build that is killed leaves its files there
-	if _, err := goCommand(path, work, "build", "-buildvcs=false", "-o", binary.Path, "."); err != nil {
+	if err := compile(s, packages, binary.Path); err != nil {
 		return Binary{}, err
 	}
-	b.built[path] = binary
-	return binary, touchSources(path)
+	touchSources(packages)
+	b.built[key] = binary
+	return binary, nil
 }
 
-func goCommand(dir string, env []string, args ...string) (string, error) {
-	var stderr strings.Builder
-	cmd := exec.Command("go", args...)
-	cmd.Dir, cmd.Stderr = dir, &stderr
+// list returns the packages of s, of which the last is its main package.
+func list(s Source) (packages []listed, err error) {
+	const fields = "ImportPath,Name,Dir,Root,Standard,Module,GoFiles,CgoFiles,SwigFiles,EmbedFiles"
+	out, err := run(goCommand("go", s, "list", "-deps", "-json="+fields))
+	for d := json.NewDecoder(bytes.NewReader(out)); err == nil && d.More(); {
+		packages = append(packages, listed{})
+		err = d.Decode(&packages[len(packages)-1])
+	}
+	if err != nil {
+		return nil, err
+	}
+	if name := packages[len(packages)-1].Name; name != "main" {
+		return nil, fmt.Errorf("%s holds the package %s, and not a main package", s.Path, name)
+	}
+	if i := slices.IndexFunc(packages, listed.HasForeignCode); i >= 0 && !s.MayBeOpen {
+		return nil, fmt.Errorf("%s uses %s, whose C code can reach any host that it is given. %s. Its Go code stays closed", s.Path, packages[i].ImportPath, setOpen)
+	}
+	return packages, nil
+}
+
+// compile builds s with the hooks. It may use the directory of the binary.
+func compile(s Source, packages []listed, binary string) (err error) {
+	dir, tool := filepath.Dir(binary), "go"
+	env := []string{"GOTMPDIR=" + dir} // a build that is killed leaves its files there
+	// The go command allows no overlay for a toolchain that it has downloaded into the module cache. So that gets a second path.
+	root := packages[slices.IndexFunc(packages, func(p listed) bool { return p.Standard })].Root
+	newRoot := root
+	if strings.Contains(filepath.ToSlash(root), "/golang.org/toolchain@") {
+		newRoot = filepath.Join(dir, "goroot")
+		if err := linkDirectory(root, newRoot); err != nil {
+			return err
+		}
+		tool, env = filepath.Join(newRoot, "bin", "go"), append(env, "GOROOT="+newRoot, "GOTOOLCHAIN=local")
+	}
+	var standard []closed.Package
+	for _, p := range packages {
+		if p.Standard {
+			p.Dir = newRoot + strings.TrimPrefix(p.Dir, root)
+			standard = append(standard, p.Package)
+		}
+	}
+	overlay, err := closed.Overlay(dir, standard)
+	if err != nil {
+		return err
+	}
+	cmd := goCommand(tool, s, "build", "-overlay", overlay, "-o", binary)
 	cmd.Env = append(cmd.Environ(), env...)
+	if _, err = run(cmd); err != nil && (strings.Contains(err.Error(), "# net\n") || strings.Contains(err.Error(), "# crypto/x509\n")) {
+		return fmt.Errorf("%s.\n%w", closed.Unsupported, err)
+	}
+	return err
+}
+
+// goCommand returns one for the package of s. Its flags override those of s.
+func goCommand(tool string, s Source, verb string, flags ...string) *exec.Cmd {
+	cmd := exec.Command(tool, slices.Concat([]string{verb, "-buildvcs=false"}, s.Flags, flags, []string{"."})...)
+	cmd.Dir = s.Path
+	return cmd
+}
+
+func run(cmd *exec.Cmd) ([]byte, error) {
+	var stderr strings.Builder
+	cmd.Stderr = &stderr
 	out, err := cmd.Output()
 	if err != nil {
-		return "", fmt.Errorf("go %s in %s: %w\n%s", args[0], dir, err, strings.TrimSpace(stderr.String()))
+		return nil, fmt.Errorf("go %s in %s: %w\n%s", cmd.Args[1], cmd.Dir, err, strings.TrimSpace(stderr.String()))
 	}
-	return strings.TrimSpace(string(out)), nil
+	return out, nil
+}
+
+// linkDirectory gives a directory a second path. On Windows, only a junction needs no privilege.
+func linkDirectory(dir, link string) error {
+	if runtime.GOOS != "windows" {
+		return os.Symlink(dir, link)
+	}
+	if out, err := exec.Command("cmd", "/c", "mklink", "/J", link, dir).CombinedOutput(); err != nil {
+		return fmt.Errorf("mklink: %w\n%s", err, out)
+	}
+	return nil
 }
 
 // Close removes what b has built, and what killed tests have left.

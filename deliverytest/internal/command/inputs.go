@@ -5,7 +5,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"sync"
 )
 
@@ -69,14 +68,15 @@ func touchTree(dir string, isRoot bool) {
 	}
 }
 
-// touchSources looks at the sources of the main package in dir, which may be in further modules.
-func touchSources(dir string) error {
-	const format = `{{if and .Module (or .Module.Main .Module.Replace)}}{{println .Module.GoMod}}{{println .Dir}}
-		{{- range .GoFiles}}{{$.Dir}}/{{println .}}{{end}}{{range .CgoFiles}}{{$.Dir}}/{{println .}}{{end}}
-		{{- range .EmbedFiles}}{{$.Dir}}/{{println .}}{{end}}{{end}}`
-	list, err := goCommand(dir, nil, "list", "-deps", "-f", format, ".")
-	for _, name := range strings.Split(list, "\n") {
-		os.Stat(asInput(name))
+// touchSources looks at the sources of a program, which may be in further modules.
+func touchSources(packages []listed) {
+	for _, p := range packages {
+		if !p.Module.Main && p.Module.Replace == nil {
+			continue
+		}
+		os.Stat(asInput(p.Module.GoMod))
+		for _, name := range slices.Concat([]string{"."}, p.GoFiles, p.CgoFiles, p.EmbedFiles) {
+			os.Stat(asInput(filepath.Join(p.Dir, name)))
+		}
 	}
-	return err
 }

@@ -19,7 +19,7 @@ import (
 )
 
 func Test(t *testing.T) {
-	if _, err := new(command.Builder).Build(os.Getenv("BINARY")); err != nil {
+	if _, err := new(command.Builder).Build(command.Source{Path: os.Getenv("BINARY"), MayBeOpen: true}); err != nil {
 		t.Fatal(err)
 	}
 }

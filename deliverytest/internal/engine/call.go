@@ -55,14 +55,6 @@ func (r *run) launch(name string, f func() error, then func(error) error) *call 
 	return c
 }
 
-// hidden returns an error of the code under test, without the password.
-func (r *run) hidden(err error) error {
-	if err == nil || r.hide(err.Error()) == err.Error() {
-		return err
-	}
-	return errors.New(r.hide(err.Error()))
-}
-
 // userFrames returns the part of a stack between a panic and this library.
 func userFrames(stack string) string {
 	lines := strings.Split(stack, "\n")

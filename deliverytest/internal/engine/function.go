@@ -212,7 +212,7 @@ func (f function) deliverOnce() (ref reference, err error) {
 		}
 		// A relay that only marks its rows has sent nothing, or not through Publish.
 		isNew := func(source string) bool { return !slices.Contains(handled.Sources(), source) }
-		relayActs = relayActs || slices.ContainsFunc(relay.Steps, step.Is(step.Publish)) || slices.ContainsFunc(now.Sources(), isNew)
+		relayActs = relayActs || slices.ContainsFunc(relay.Steps, step.Step.Sends) || slices.ContainsFunc(now.Sources(), isNew)
 		hasRows = hasRows || slices.ContainsFunc(handled.Sources(), func(source string) bool {
 			return result.IsOutbox(source) || judge.Relay{Steps: relay.Steps}.Uses(source, "")
 		})

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"fmt"
 	"time"
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/fault"
@@ -29,8 +30,11 @@ func (g gate) Before(s step.Step) (step.Verdict, step.After) {
 	if s.Kind == step.Ack { // it has no server, so that no outage reaches it
 		return r.acknowledge(g.Process, s), nil
 	}
-	if s.Server = g.server; s.Kind == step.Publish {
+	switch s.Server = g.server; {
+	case s.Kind == step.Publish:
 		return r.publish(g.Process, s)
+	case s.IsHTTP():
+		return r.call(g.Process, s)
 	}
 	return r.request(g.Process, s)
 }
@@ -86,6 +90,37 @@ func (r *run) publish(through *Process, s step.Step) (step.Verdict, step.After) 
 		default:
 			r.deduplicated[key] = r.deduplicated[key] || m.IsDeduplicated
 			r.addMessage(p, m.Topic, result.Envelope(m.Key, m.ID, m.Headers, m.Body))
+		}
+		return effect.After
+	}
+}
+
+// call decides about a request by HTTP, or about its answer. As with a statement, a program may make it as it starts, or while it is idle.
+func (r *run) call(through *Process, s step.Step) (step.Verdict, step.After) {
+	m := s.Message
+	if r.learnSecrets(s.Secrets); r.Ignores(result.Call+m.Topic, "") {
+		return step.Pass, step.Unchanged
+	}
+	q, effect := r.subject.statement(through, s)
+	p := r.actor(through)
+	if q.IsRoutine && s.Kind == step.Send {
+		r.giveUpLocked(judge.Misuse, fmt.Sprintf("the program also sends %s while it is idle, so no two runs end alike. Add to Ignore: %q", s.Name, result.Call+m.Topic))
+	}
+	isWork := p.work != nil && !q.IsOfStart
+	return effect.Before, func(a step.Answer) step.Verdict {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		if p.Answered(q, a, time.Now()); !isWork || q.IsRoutine {
+			return effect.After
+		}
+		if a.Remark != "" {
+			r.story.Step(p.name, a.Remark, "")
+		}
+		switch {
+		case a.Outcome == step.Stored:
+			r.requests = result.AddRequest(r.requests, result.Request{Name: m.Topic, Resource: m.Key, Row: result.RequestRow(m.Headers, m.Body), Secrets: s.Secrets})
+		case a.Outcome == step.Shadowed && r.watch.Mode == idle.Undisturbed:
+			r.giveUpLocked(judge.Misuse, "two different requests of "+s.Name+" have the same idempotency key, so the second has no effect")
 		}
 		return effect.After
 	}
@@ -171,7 +206,7 @@ func (r *run) admitWork(p *Process, w *work, s step.Step) fault.Kind {
 	if w.Counts[s.Name] == 1 || effect.GivesError() {
 		r.watch.Progress = now
 	}
-	w.hasTried = w.hasTried || s.Kind == step.Publish || effect.GivesError() || effect.Then == fault.Kill
+	w.hasTried = w.hasTried || s.Sends() || effect.GivesError() || effect.Then == fault.Kill
 	remark := effect.Remark
 	switch {
 	case effect.Then == fault.Kill:

@@ -8,7 +8,6 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/judge"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/plan"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/result"
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
 )
 
 // This file plays a trial. Before it reports a difference, it makes the further runs that may explain it.
@@ -18,6 +17,7 @@ type playing struct {
 	judge.Outcome
 	got       result.Result
 	allowance *judge.Allowance
+	hide      func(string) string
 	// hasSequel is that of the fault, and hasRelayed reports whether the relay of a function has done anything.
 	hasSequel, hasRelayed bool
 	ended                 time.Time
@@ -35,7 +35,7 @@ func (t *Test) play(trial *plan.Trial) *playing {
 		r.fault.Fault = trial.Fault
 		o.Want, err = plays[trial.Play](r, trial.Messages)
 		o.got, err = r.snapshotUnless(err)
-		o.allowance = r.allowance()
+		o.allowance, o.hide = r.allowance(), r.hide
 		return err
 	})
 	if o.Err, o.ended = err, time.Now(); r == nil {
@@ -82,6 +82,9 @@ func (t *Test) Outcome(trial *plan.Trial) (*judge.Outcome, error) {
 	case len(o.Differences) > 0 && t.Question == plan.Messages && trial.Check == plan.RaceCheck && first == trial.Swap && t.isReply(first):
 		o.Differences, o.Excuses = nil, []string{"a race in which " + t.Question.NameOf(first) + " comes first, since it answers what its predecessor sends"}
 	}
+	for i, d := range o.Differences { // a row may hold the text of an error, with the URL of its request
+		o.Differences[i].Text = o.hide(d.Text)
+	}
 	return &o.Outcome, nil
 }
 
@@ -113,7 +116,7 @@ func (t *Test) findInboxes() (tables []string) {
 	for _, s := range works[1].Steps {
 		if verb, table := s.VerbAndTable(); result.IsInbox(table) {
 			tables = append(tables, result.TableNamed(table, t.Result()))
-		} else if s.Kind == step.Publish || verb != "SELECT" && table != "" {
+		} else if s.Sends() || verb != "SELECT" && table != "" {
 			tables = nil
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/deliverylint/deliverylint/deliverytest/internal/closed"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/command"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/idle"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/judge"
@@ -42,9 +43,13 @@ type Process struct {
 	// Only a program has these. ports holds those on which its commands serve, and
 	// isHeld reports whether one of its routines has had to wait for a race to begin.
 	commands []*command.Command
+	networks []*closed.Network
 	reserved []*command.Port
 	ports    []int
 	isHeld   bool
+	// portFor holds the port that stands for each of the program's, and listeners the first command that has listened on each.
+	portFor   map[int]int
+	listeners map[int]*host
 }
 
 // A work is a [step.Work] in progress.

@@ -104,10 +104,11 @@ func (g *program) task(p *Process, w *work) func() error {
 // attend gives p the message of w, unless an earlier process has had it, and waits for its rest.
 func (g *program) attend(p *Process, w *work) error {
 	if !w.IsRelay && !w.isGiven {
-		if err := p.waitFor(func() (string, error) { return closedPort(p.ports...), nil }); err != nil {
+		if err := p.waitFor(func() (string, error) { return p.closedPort(p.ports...), nil }); err != nil {
 			return err
 		}
 		g.locked(func() {
+			g.checkRefused()
 			w.isGiven, w.hasArrived = true, true // unless the handler then waits for a subscription
 			p.Advances(time.Now())
 		})
@@ -123,8 +124,8 @@ func (g *program) attend(p *Process, w *work) error {
 }
 
 // closedPort names what a program must do to serve on the given ports, or returns "".
-func closedPort(ports ...int) string {
-	if i := slices.IndexFunc(ports, func(port int) bool { return !command.IsOpen(port) }); i >= 0 {
+func (p *Process) closedPort(ports ...int) string {
+	if i := slices.IndexFunc(ports, func(port int) bool { return !command.IsOpen(p.portOf(port)) }); i >= 0 {
 		return fmt.Sprintf("accept connections on the port %d", ports[i])
 	}
 	return ""

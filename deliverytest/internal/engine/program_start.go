@@ -11,19 +11,24 @@ import (
 	"strings"
 	"time"
 
+	"github.com/deliverylint/deliverylint/deliverytest/internal/closed"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/command"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/idle"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/judge"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
 )
 
 // This file starts the commands of a program, and notices their end.
 
 // A Command says how to run a part of a program.
 type Command struct {
-	Path      string
-	Args, Env []string
-	Dir       string
-	Port      int
+	Path       string
+	Args, Env  []string
+	Dir        string
+	Port       int
+	Routes     map[string]string
+	BuildFlags []string
+	Open       bool
 }
 
 // Run starts a command as a part of p, and returns when it is ready. The first one makes a program the subject.
@@ -41,16 +46,19 @@ func (p *Process) Run(c Command) error {
 	g := r.subject.(*program)
 	g.isPreparing = true
 	r.mu.Unlock()
-	cmd, err := p.prepareCommand(c)
+	cmd, network, err := p.prepareCommand(c)
 	isLater, connections := false, 0
 	r.locked(func() {
 		isLater, connections = len(p.commands) > 0 && r.watch.Learner != nil, p.connections()
 		g.isPreparing, r.watch.Progress = false, time.Now()
 		if err == nil {
-			err = p.startCommand(cmd, c.Port)
+			err = p.startCommand(cmd, network, c.Port)
 		}
 	})
 	if err != nil {
+		if network != nil {
+			network.Close()
+		}
 		return err
 	}
 	if isLater && c.Port == 0 { // the first command has subscribed or polls already
@@ -78,42 +86,62 @@ func (p *Process) FreePort() int {
 		p.run.giveUp(judge.Misuse, err.Error())
 		return 0
 	}
-	p.run.locked(func() { p.reserved = append(p.reserved, port) })
+	p.run.locked(func() { p.reserved, p.portFor[port.Number] = append(p.reserved, port), port.Number })
 	return port.Number
 }
 
-// prepareCommand builds a command and reserves its port. Both can take any time.
-func (p *Process) prepareCommand(c Command) (*exec.Cmd, error) {
-	if c.Path == "" {
-		return nil, errors.New("the Program has no Path")
+// prepareCommand builds a command and reserves its port. Both can take any time. Only a closed command has a network.
+func (p *Process) prepareCommand(c Command) (*exec.Cmd, *closed.Network, error) {
+	binary, err := p.build(c)
+	if err == nil {
+		err = p.reserveFixed(c.Port, binary)
 	}
-	if i := slices.IndexFunc(c.Env, func(v string) bool { return strings.Index(v, "=") < 1 }); i >= 0 {
-		return nil, fmt.Errorf("element %d of Env does not have the form NAME=VALUE", i)
-	}
-	path, err := filepath.Abs(c.Path)
 	if err != nil {
-		return nil, err
-	}
-	binary, err := p.run.builder.Build(path)
-	if err != nil {
-		return nil, err
-	}
-	if binary.Root != "" {
-		p.run.OnBuild(binary.Root)
+		return nil, nil, err
 	}
 	cmd := exec.Command(binary.Path, c.Args...)
 	cmd.Dir, cmd.Env = cmp.Or(c.Dir, binary.Root), append([]string{}, c.Env...) // nil would inherit
-	return cmd, p.reserveFixed(c.Port)
+	if !binary.IsClosed {
+		return cmd, nil, nil
+	}
+	network, err := p.newNetwork(c)
+	if err == nil {
+		cmd.Env = append(cmd.Env, network.Env(step.Fingerprint())...)
+	}
+	return cmd, network, err
 }
 
-// reserveFixed waits until no other test uses a port, unless that is from FreePort.
-func (p *Process) reserveFixed(number int) error {
+func (p *Process) build(c Command) (binary command.Binary, err error) {
+	if c.Path == "" {
+		return binary, errors.New("the Program has no Path")
+	}
+	if i := slices.IndexFunc(c.Env, func(v string) bool { return strings.Index(v, "=") < 1 }); i >= 0 {
+		return binary, fmt.Errorf("element %d of Env does not have the form NAME=VALUE", i)
+	}
+	path, err := filepath.Abs(c.Path)
+	if err != nil {
+		return binary, err
+	}
+	switch binary, err = p.run.builder.Build(command.Source{Path: path, Flags: c.BuildFlags, MayBeOpen: c.Open}); {
+	case err != nil:
+	case !binary.IsClosed && len(c.Routes)+len(c.BuildFlags) > 0:
+		err = errors.New("a binary can have no Routes and no BuildFlags. Pass the directory of its main package")
+	case binary.Root != "":
+		p.run.OnBuild(binary.Root)
+	}
+	return binary, err
+}
+
+// reserveFixed waits until no other test uses a port, unless the test has one from FreePort or Addr.
+func (p *Process) reserveFixed(number int, binary command.Binary) error {
 	r := p.run
 	r.mu.Lock()
-	isFree := slices.ContainsFunc(p.reserved, func(port *command.Port) bool { return port.Number == number })
+	stands := p.portFor[number]
 	r.mu.Unlock()
 	switch {
-	case number == 0, isFree:
+	case stands != 0 && stands != number && !binary.IsClosed:
+		return fmt.Errorf("the port %d of a binary cannot be moved by Addr. Pass the directory of its main package", number)
+	case number == 0, stands != 0:
 		return nil
 	case number < 0, number > 65535:
 		return fmt.Errorf("the Port %d is not valid", number)
@@ -125,7 +153,7 @@ func (p *Process) reserveFixed(number int) error {
 			return fmt.Errorf("tests take turns at the Port by holding its UDP twin: %w", err)
 		}
 	}
-	r.locked(func() { p.reserved, r.fixedPort = append(p.reserved, port), number })
+	r.locked(func() { p.reserved, p.portFor[number], r.fixedPort = append(p.reserved, port), number, number })
 	if command.IsOpen(number) {
 		return fmt.Errorf("something else listens on the port %d, and would get the requests of the test", number)
 	}
@@ -133,7 +161,7 @@ func (p *Process) reserveFixed(number int) error {
 }
 
 // startCommand starts cmd. The caller holds run.mu.
-func (p *Process) startCommand(cmd *exec.Cmd, port int) error {
+func (p *Process) startCommand(cmd *exec.Cmd, network *closed.Network, port int) error {
 	if p.Phase == idle.Ended {
 		return errEnded
 	}
@@ -146,6 +174,9 @@ func (p *Process) startCommand(cmd *exec.Cmd, port int) error {
 	c, err := command.Start(cmd, func(line string) { r.locked(func() { r.story.Prints(p.name, r.hide(line)) }) }, p.exited)
 	if err != nil {
 		return err
+	}
+	if network != nil {
+		p.networks = append(p.networks, network)
 	}
 	if p.commands = append(p.commands, c); port != 0 {
 		p.ports = append(p.ports, port)
@@ -182,7 +213,7 @@ func (p *Process) unready(port int) string {
 	case isHeld, p.IsStandby && r.isBlocked(p): // it can get no further until it has its turn
 		return ""
 	case port != 0:
-		return closedPort(port)
+		return p.closedPort(port)
 	case learner == nil: // its tables exist, and the statements of its start are known
 		return ""
 	case slices.ContainsFunc(p.linksTo(isBroker), func(l *link) bool { return l.consumer.IsSubscribed() }):
@@ -202,7 +233,7 @@ func isUnused(l *link) bool { return l.Usage().Total == l.own }
 // unconnected returns a sentence about such addresses, or "".
 func (p *Process) unconnected() string {
 	var stores, others []string
-	for _, l := range p.linksTo(func(l *link) bool { return len(p.commands) > 0 && isUnused(l) }) {
+	for _, l := range p.linksTo(func(l *link) bool { return len(p.commands) > 0 && isUnused(l) && !l.product.IsWeb }) {
 		if isStore(l) {
 			stores = append(stores, l.product.Name)
 		} else {

@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/deliverylint/deliverylint/deliverytest/internal/closed"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/command"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/fault"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/idle"
@@ -23,12 +24,15 @@ import (
 type run struct {
 	*Spec
 	builder  *command.Builder
+	traffic  *traffic
 	seed     result.Seed
+	seedRows map[string][]string
 	masks    *result.Masks
 	ref      reference
 	outdated *atomic.Pointer[run]
 	isShared bool
 	servers
+	secrets
 	// over is closed once the run has a problem.
 	over chan struct{}
 
@@ -58,6 +62,8 @@ type run struct {
 	relay      judge.Relay
 	story      judge.Story
 	problem    *judge.Problem
+	// refused holds the local ports that the program has tried to reach as it started.
+	refused []closed.Address
 	effects
 }
 
@@ -100,15 +106,16 @@ var epoch = time.Now()
 
 // newRun returns a run on a copy of a template, or on empty servers if that is nil.
 func (t *Test) newRun(from *template) (*run, error) {
-	r := &run{Spec: t.Spec, builder: &t.builder, masks: t.masks, outdated: t.outdated, isShared: t.isShared, over: make(chan struct{})}
+	r := &run{Spec: t.Spec, builder: &t.builder, traffic: &t.traffic, masks: t.masks, outdated: t.outdated, isShared: t.isShared, over: make(chan struct{})}
 	r.open, r.states, r.deduplicated = map[serverKey]step.Server{}, map[string]*state{}, map[[2]string]bool{}
 	r.changed.L, r.watch = &r.mu, idle.Watch{Habits: new(idle.Habits), Fault: &r.fault}
 	r.clock = result.Clock{Epoch: epoch, Began: time.Now()}
+	r.addSecret(t.Password)
 	r.become(function{r}, 30*time.Second, 12)
 	if from == nil {
 		return r, nil
 	}
-	r.seed, r.ref, r.watch.IsUnacknowledged = from.seed, t.reference, t.isUnacknowledged
+	r.seed, r.seedRows, r.ref, r.watch.IsUnacknowledged = from.seed, from.rows, t.reference, t.isUnacknowledged
 	_, r.relay.Steps = r.ref.Steps()
 	if t.habits != nil {
 		r.story.Usual = r.ref.output
@@ -145,6 +152,9 @@ func (r *run) giveUp(kind judge.ProblemKind, text string) error {
 
 func (r *run) giveUpLocked(kind judge.ProblemKind, text string) error {
 	if r.problem == nil {
+		if refusal := r.refusal(); refusal != "" {
+			kind, text = judge.Misuse, text+".\nBefore that, "+refusal
+		}
 		r.problem = &judge.Problem{Kind: kind, Text: text}
 		close(r.over)
 	}
@@ -179,6 +189,7 @@ func (r *run) newProcess() (*Process, error) {
 		return nil, r.problem
 	}
 	p := &Process{Tracker: r.watch.NewTracker(), run: r, sessions: map[step.Session]int{}, letOthersStart: func() {}}
+	p.portFor, p.listeners = map[int]int{}, map[int]*host{}
 	p.ctx, p.cancel = context.WithCancel(context.Background())
 	r.processes = append(r.processes, p)
 	return p, nil
@@ -240,12 +251,18 @@ func (r *run) live(resumed *work) (p *Process, err error) {
 func (r *run) stop(p *Process) error {
 	r.mu.Lock()
 	p.end()
-	cleanups, commands, reserved, links, limit := p.cleanups, p.commands, p.reserved, p.links, r.watch.Timeout
-	p.cleanups, p.reserved = nil, nil
+	commands, networks := p.commands, p.networks
 	r.mu.Unlock()
 	for _, c := range commands {
 		c.Wait()
 	}
+	for _, n := range networks {
+		n.Close()
+	}
+	r.mu.Lock()
+	cleanups, reserved, links, limit := p.cleanups, p.reserved, p.links, r.watch.Timeout
+	p.cleanups, p.reserved = nil, nil
+	r.mu.Unlock()
 	for _, port := range reserved {
 		port.Release()
 	}

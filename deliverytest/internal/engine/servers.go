@@ -196,6 +196,7 @@ func (r *run) mayHoldLongLease(harms []result.Difference) bool {
 // effects holds the part of a result that is in no store.
 type effects struct {
 	published result.Result
+	requests  []result.Request
 	// deduplicated holds the topics and IDs of the messages that a broker would not take again.
 	deduplicated map[[2]string]bool
 	states       map[string]*state
@@ -216,7 +217,7 @@ func (r *run) snapshot() (result.Result, error) {
 		return nil, fmt.Errorf("reading the database: %w", err)
 	}
 	r.mu.Lock()
-	all := append(r.seed.Changes(rows), r.published...)
+	all := slices.Concat(r.seed.Changes(rows), r.published, result.Calls(r.requests, r.Messages, rows))
 	clock, readers := r.clock, map[string]func() (any, error){}
 	for name, s := range r.states {
 		if s.read != nil {

@@ -5,8 +5,6 @@
 package engine
 
 import (
-	"encoding/json"
-	"net/url"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -15,6 +13,7 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/command"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/plan"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/result"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
 )
 
 // A Spec is what the user has said. The engine knows the messages by their index.
@@ -28,6 +27,8 @@ type Spec struct {
 	Ignore, DeadLetters []string
 	Timeout             time.Duration
 	Attempts            int
+	// Database is the product that a program gets at its usual port, even if Start has not asked for it.
+	Database *step.Product
 	// Password is replaced in all that the code under test prints or returns. It may be empty.
 	Password string
 	// OnBuild is told the directory of the module of each program that is built.
@@ -41,22 +42,11 @@ type Spec struct {
 // Ignores is the [result.Filter] for Ignore.
 func (s *Spec) Ignores(source, field string) bool { return result.Patterns(s.Ignore)(source, field) }
 
-// hide returns text without the password, also in the forms that it has in a URL and in JSON.
-func (s *Spec) hide(text string) string {
-	if s.Password == "" {
-		return text
-	}
-	inJSON, _ := json.Marshal(s.Password)
-	for _, form := range []string{url.UserPassword("", s.Password).String()[1:], url.QueryEscape(s.Password), string(inJSON[1 : len(inJSON)-1]), s.Password} {
-		text = strings.ReplaceAll(text, form, "xxxxx")
-	}
-	return text
-}
-
 // A Test makes the runs for one Spec. Only one goroutine may use it.
 type Test struct {
 	*Spec
 	builder  command.Builder
+	traffic  traffic
 	template *template
 	masks    *result.Masks
 	reference

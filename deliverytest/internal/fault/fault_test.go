@@ -19,16 +19,22 @@ var (
 	unconfirmed = step.Step{Kind: step.Publish, Server: "broker", Name: "publish u", Risk: step.Unconfirmed}
 	transient   = step.Step{Kind: step.Publish, Server: "broker", Name: "publish v", Risk: step.Transient}
 	unrouted    = step.Step{Kind: step.Publish, Server: "broker", Name: "publish w", IsUnrouted: true}
+
+	fetch = step.Step{Kind: step.Fetch, Server: "host", Name: "GET host"}
+	send  = step.Step{Kind: step.Send, Server: "host", Name: "POST host"}
+	reply = step.Step{Kind: step.Reply, Server: "host", Name: "answer to POST host"}
 )
 
 // TestTable says which steps each row fits. Users store its name.
 func TestTable(t *testing.T) {
-	steps := []step.Step{insert, poll, publish, unconfirmed, transient, unrouted}
+	steps := []step.Step{insert, poll, publish, unconfirmed, transient, unrouted, fetch, send, reply}
 	want := map[string][]step.Step{
-		"crash":           {insert, publish, unconfirmed, transient, unrouted},
+		"crash":           {insert, publish, unconfirmed, transient, unrouted, fetch, send, reply},
 		"no confirmation": {unconfirmed},
-		"failure":         {insert, poll, publish, transient, unrouted},
-		"outage":          {insert, publish, transient, unrouted},
+		"failure":         {insert, poll, publish, transient, unrouted, fetch, send},
+		"outage":          {insert, publish, transient, unrouted, fetch, send},
+		"rate limit":      {fetch, send},
+		"lost answer":     {reply},
 		"broker restart":  {transient},
 		"no queue":        {unrouted},
 	}

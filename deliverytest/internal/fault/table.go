@@ -4,7 +4,7 @@ package fault
 import "github.com/deliverylint/deliverylint/deliverytest/internal/step"
 
 // Table lists the faults that each step gets if they fit it, in the order of their trials.
-var Table = []*Kind{Crash, NoConfirmation, Failure, Outage, BrokerRestart, NoQueue}
+var Table = []*Kind{Crash, NoConfirmation, Failure, Outage, RateLimit, LostAnswer, BrokerRestart, NoQueue}
 
 // The rows of [Table].
 var (
@@ -18,11 +18,19 @@ var (
 	}
 	Failure = &Kind{
 		Name: "failure", When: "%[1]s fails once", Remark: "FAILS",
-		Fits: hasAnswer, Before: step.Fail,
+		Fits: canBeRefused, Before: step.Fail,
 	}
 	Outage = &Kind{
 		Name: "outage", When: "%[2]s refuses each step from %[1]s on", Remark: "FAILS",
-		Fits: func(s step.Step) bool { return holdsWork(s) && hasAnswer(s) }, Before: step.Fail, Then: KeepFailing,
+		Fits: func(s step.Step) bool { return holdsWork(s) && canBeRefused(s) }, Before: step.Fail, Then: KeepFailing,
+	}
+	RateLimit = &Kind{
+		Name: "rate limit", When: "%[1]s gets the status 429 once", Remark: "gets the status 429, TOO MANY REQUESTS",
+		Fits: func(s step.Step) bool { return s.Kind == step.Fetch || s.Kind == step.Send }, Before: step.Throttle,
+	}
+	LostAnswer = &Kind{
+		Name: "lost answer", When: "the %[1]s is lost", Remark: "is LOST, and the connection is cut",
+		Fits: step.Is(step.Reply), Before: step.Fail,
 	}
 	BrokerRestart = &Kind{
 		Name: "broker restart", When: "%[2]s restarts just after %[1]s", Remark: "is confirmed, but LOST before the broker has stored it",
@@ -46,6 +54,9 @@ func holdsWork(s step.Step) bool { return s.Kind != step.Poll }
 
 // hasAnswer is false for a step that can only be lost.
 func hasAnswer(s step.Step) bool { return s.Risk != step.Unconfirmed }
+
+// canBeRefused is also false for an answer, which comes after the effect.
+func canBeRefused(s step.Step) bool { return hasAnswer(s) && s.Kind != step.Reply }
 
 // A Kind is one thing that can go wrong.
 type Kind struct {
@@ -74,4 +85,6 @@ const (
 func (k *Kind) IsRace() bool { return k == Pause || k == Hold }
 
 // GivesError reports whether the code under test gets an error that it could ignore.
-func (k *Kind) GivesError() bool { return k != nil && (k.Before == step.Fail || k.After == step.Fail) }
+func (k *Kind) GivesError() bool {
+	return k != nil && (k.Before == step.Fail || k.Before == step.Throttle || k.After == step.Fail)
+}

@@ -113,7 +113,7 @@ func (l *Learner) seesAnswer(t *Tracker, s step.Step, a step.Answer, now time.Ti
 	switch {
 	case isCounted && u.mayFindWork() && l.skipped[s.Shape]: // an earlier message may have ended too soon
 		l.noteLate(s, now)
-	case u.role != routine && s.Kind == step.Write && a.Rows > 0:
+	case u.role != routine && (s.Kind == step.Write || s.Kind == step.Send) && a.Rows > 0:
 		l.LastWork = now
 		if t.isAfterWork() {
 			l.noteLate(s, now)
@@ -168,7 +168,7 @@ func (l *Learner) AdoptPolls() bool {
 // If the work came from a loop, the loop has a period of at most the age of the program, and will
 // go on without finding anything. So the statements of the first such window without work are its polls.
 func (l *Learner) Window(now time.Time) time.Duration {
-	if !l.Late.IsStatement() || l.hasSkippedLoop() {
+	if l.Late.Kind == step.Publish || l.hasSkippedLoop() {
 		return 0
 	}
 	return now.Sub(l.began)*5/4 + ShortPeriod

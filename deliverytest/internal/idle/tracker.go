@@ -78,15 +78,15 @@ func (t *Tracker) Acknowledges(now time.Time) {
 // A Request is a publish or a statement that waits for its answer.
 type Request struct {
 	step.Step
-	// IsStep reports whether it belongs to the work of a program, and IsRoutine whether the program makes it anyway.
-	IsStep, IsRoutine bool
-	event             int
+	// IsStep reports whether it belongs to the work of a program, IsRoutine whether the program makes it anyway, and IsOfStart whether it does so as it starts.
+	IsStep, IsRoutine, IsOfStart bool
+	event                        int
 }
 
 // PollName returns the name of a routine as a step.
 func (q Request) PollName() string { return "poll " + q.Name }
 
-// Sends is told of each publish, and of each statement of a program.
+// Sends is told of each publish, and of each statement and request by HTTP of a program.
 func (t *Tracker) Sends(s step.Step, now time.Time) Request {
 	q := Request{Step: s, event: t.Events}
 	q.IsBesideTx = false // that may be the transaction of a relay
@@ -103,7 +103,7 @@ func (t *Tracker) Sends(s step.Step, now time.Time) Request {
 	default: // after a restart, the message can come before Start has returned
 		q.IsStep = t.Phase != Starting || role == inWork
 	}
-	if q.IsStep {
+	if q.IsOfStart = !q.IsStep && !q.IsRoutine; q.IsStep {
 		t.busy++
 	} else if !s.IsControl() {
 		current := t.roundOf(s.Shape)
@@ -122,7 +122,7 @@ func (t *Tracker) roundOf(shape string) round {
 
 // Answered is told the answer to any request. It reports whether that is a poll which has found work.
 func (t *Tracker) Answered(q Request, a step.Answer, now time.Time) (hasFoundWork bool) {
-	if l := t.watch.Learner; l != nil && q.IsStatement() && !q.IsControl() && !a.HasFailed {
+	if l := t.watch.Learner; l != nil && (q.IsStatement() || q.IsHTTP()) && !q.IsControl() && !a.HasFailed {
 		l.seesAnswer(t, q.Step, a, now)
 	}
 	tx := t.transactions[q.Session]

@@ -102,6 +102,16 @@ func (s *Story) Prints(p, text string) {
 	s.output = append(s.output[max(0, len(s.output)-kept+1):], p+" "+result.Short(text))
 }
 
+// Rewrite replaces each text so far.
+func (s *Story) Rewrite(with func(string) string) {
+	for i := range s.lines {
+		s.lines[i].text = with(s.lines[i].text)
+	}
+	for i := range s.output {
+		s.output[i] = with(s.output[i])
+	}
+}
+
 // HasPrinted reports whether the last output contains text.
 func (s *Story) HasPrinted(text string) bool {
 	return slices.ContainsFunc(s.output, func(line string) bool { return strings.Contains(line, text) })

@@ -109,7 +109,7 @@ func TestTrials(t *testing.T) {
 			note: `the program acknowledges before its work, so that nothing shows when a replica is done. These races are left out: "duplicate race"`},
 		{name: "a fixed port", question: Messages, ref: fixedPort, want: `
 			1/duplicate; 1/crash at UPDATE a; 1/failure at UPDATE a; 1/outage at UPDATE a; 1/crash at acknowledgement`,
-			note: `the program has the fixed port 8080, so that one process runs at a time. These races are left out: "duplicate race"`},
+			note: `the program has the fixed port 8080, so that one process runs at a time. To avoid that, take its address from Process.Addr before Run. These races are left out: "duplicate race"`},
 	} {
 		var got, want []string
 		trials, notes := Trials(test.question, test.ref)

@@ -32,7 +32,7 @@ type Reference struct {
 	Works []Work
 	// IsProgram is set if each run takes seconds, and the next message can come while a step hangs.
 	IsProgram bool
-	// AcksEarly reports whether a program has used the database for a message after its last acknowledgement.
+	// AcksEarly reports whether a program has used the database or HTTP for a message after its last acknowledgement.
 	AcksEarly bool
 	// FixedPort is the port that only one process can have at a time, or 0.
 	FixedPort int
@@ -68,10 +68,10 @@ func (ref *Reference) Divide(all *step.Work, isRelay func(shape string) bool) {
 				w.Acks = append(w.Acks, s.Name)
 			}
 		case s.Kind == step.Poll && !isRelay(s.Shape):
-		case s.Kind == step.Poll, w.Relay != nil && (s.Kind == step.Publish || !s.IsRepeat): // how a relay batches its statements depends on when it polls
+		case s.Kind == step.Poll, w.Relay != nil && (s.Sends() || !s.IsRepeat): // how a relay batches its statements depends on when it polls
 			w.Relay = append(w.Relay, s)
 		case w.Relay == nil:
-			w.Handler, worksOn = append(w.Handler, s), worksOn || s.IsStatement()
+			w.Handler, worksOn = append(w.Handler, s), worksOn || s.IsStatement() || s.IsHTTP()
 		}
 	}
 	w.FirstRound = w.Relay

@@ -91,7 +91,7 @@ func Trials(q Question, ref *Reference) (trials []*Trial, notes []string) {
 		case !t.Fault.Kind.IsRace():
 			return false
 		case ref.FixedPort != 0:
-			note = fmt.Sprintf("the program has the fixed port %d, so that one process runs at a time", ref.FixedPort)
+			note = fmt.Sprintf("the program has the fixed port %d, so that one process runs at a time. To avoid that, take its address from Process.Addr before Run", ref.FixedPort)
 		case ref.AcksEarly && t.Play != RelayRace:
 			note = "the program acknowledges before its work, so that nothing shows when a replica is done"
 		default:
@@ -117,7 +117,7 @@ func paused(t Trial, steps []step.Step) (trials []*Trial) {
 	}
 	hasBegun := false
 	for _, s := range targets(steps) {
-		if hasBegun && s.Kind != step.Poll {
+		if hasBegun && s.Kind != step.Poll && s.Kind != step.Reply { // the next step follows that at once
 			add(fault.Pause, s)
 		}
 		if s.CommitsItself {
@@ -235,7 +235,7 @@ func (p planner) overtakings(i int) (trials []*Trial) {
 	}
 	// The mark of a relay may cover a row that it has not read.
 	relay := p.relayOf(i)
-	if at := slices.IndexFunc(relay, step.Is(step.Publish)); at >= 0 {
+	if at := slices.IndexFunc(relay, step.Step.Sends); at >= 0 {
 		add("", fault.Delay, relay[at])
 	}
 	return trials

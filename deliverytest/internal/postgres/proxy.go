@@ -6,6 +6,7 @@ import (
 	"net"
 	"net/url"
 	"slices"
+	"sync/atomic"
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
 )
@@ -13,10 +14,13 @@ import (
 // A proxy connects the clients of one process to one database and no other.
 type proxy struct {
 	*database
-	gate step.Gate
+	gate      step.Gate
+	isStandIn atomic.Bool
 }
 
-func (d *database) Connect(gate step.Gate, _ *net.TCPAddr) step.Client { return &proxy{d, gate} }
+func (d *database) Connect(gate step.Gate, _ *net.TCPAddr) step.Client {
+	return &proxy{database: d, gate: gate}
+}
 
 // URL returns the address of a database, given the results of [step.Host.Attach] for a [Product].
 func URL(client step.Client, addr string) string {

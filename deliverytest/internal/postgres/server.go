@@ -42,7 +42,7 @@ type Product struct {
 // NewProduct returns a product that must be closed.
 func NewProduct() *Product {
 	p, openOnce := new(Product), sync.OnceValues(open)
-	p.Name, p.Open = "the database", func() (step.Server, error) {
+	p.Name, p.Port, p.Open = "the database", 5432, func() (step.Server, error) {
 		s, err := openOnce()
 		if err != nil {
 			return nil, err

@@ -62,7 +62,7 @@ const (
 
 func (s *session) serve() {
 	from := bufio.NewReader(s.client)
-	startup, err := s.readStartup(from)
+	startup, isOwn, err := s.readStartup(from)
 	if err != nil {
 		return
 	}
@@ -72,12 +72,18 @@ func (s *session) serve() {
 	}
 	defer s.server.Close()
 	last := step.Answer{HasFailed: true}
+	answers := bufio.NewReader(s.server)
+	if _, err = s.server.Write(startup); err == nil && isOwn {
+		if err = s.logIn(answers); err != nil {
+			s.proxy.gate.Refuse("the proxy cannot log in to PostgreSQL: " + err.Error())
+		}
+	}
 	go func() {
 		defer close(s.answersEnded)
-		last.Remark = s.carryAnswers()
+		last.Remark = s.carryAnswers(answers)
 		s.client.Close()
 	}()
-	if _, err := s.server.Write(startup); err == nil {
+	if err == nil {
 		s.carryRequests(from)
 	}
 	// The server closes its end after it has rolled back. One that is busy does not notice, so the wait has a limit.
@@ -91,18 +97,18 @@ func (s *session) serve() {
 	}
 }
 
-// readStartup returns the first message that is meant for the server.
-func (s *session) readStartup(from *bufio.Reader) ([]byte, error) {
-	refuse := func(why string) ([]byte, error) {
+// readStartup returns the first message that is meant for the server. isOwn reports whether that has the user of the test, for whom the proxy must log in.
+func (s *session) readStartup(from *bufio.Reader) (startup []byte, isOwn bool, err error) {
+	refuse := func(why string) ([]byte, bool, error) {
 		s.proxy.gate.Refuse(why)
 		s.client.Write(message('E', "SFATAL\x00C08004\x00Mdeliverytest: "+why+"\x00\x00"))
-		return nil, errors.New(why)
+		return nil, false, errors.New(why)
 	}
 	for {
 		head, err := from.Peek(8)
 		s.hasSpoken.Store(true)
 		if err != nil {
-			return nil, err
+			return nil, false, err
 		}
 		size, code := binary.BigEndian.Uint32(head), binary.BigEndian.Uint32(head[4:])
 		isKnown := code>>16 == 3 || code == cancelRequest || code == sslRequest || code == gssRequest
@@ -111,20 +117,27 @@ func (s *session) readStartup(from *bufio.Reader) ([]byte, error) {
 		}
 		startup := make([]byte, size)
 		if _, err := io.ReadFull(from, startup); err != nil {
-			return nil, err
+			return nil, false, err
 		}
-		switch code {
-		case cancelRequest:
-			return startup, nil
-		case sslRequest, gssRequest:
+		switch {
+		case code == cancelRequest:
+			return startup, false, nil
+		case code == sslRequest && s.proxy.isStandIn.Load():
+			s.client.Write([]byte{'S'})
+			s.client = step.EndTLS(s.client)
+			from.Reset(s.client)
+			continue
+		case code == sslRequest, code == gssRequest:
 			s.client.Write([]byte{'N'})
 			continue
 		}
 		switch database := parameter(startup[8:], "database"); {
 		case database == s.proxy.name:
-			return startup, nil
+			return startup, false, nil
 		case strings.HasPrefix(database, "deliverytest_"): // the pool of an earlier run, whose port this was
-			return nil, io.EOF
+			return nil, false, io.EOF
+		case s.proxy.isStandIn.Load():
+			return s.proxy.ownStartup(startup), true, nil
 		default:
 			return refuse(fmt.Sprintf("a client asks for the database %q, and not for the one in its URL", database))
 		}
@@ -283,8 +296,8 @@ func (s *session) write(request []byte, after step.After, hidden string) error {
 }
 
 // carryAnswers reads until the server closes the connection, even if the client has gone. It returns the remark on any last error.
-func (s *session) carryAnswers() string {
-	from, to := bufio.NewReader(s.server), bufio.NewWriter(s.client)
+func (s *session) carryAnswers(from *bufio.Reader) string {
+	to := bufio.NewWriter(s.client)
 	var answer step.Answer
 	for isReady := false; ; {
 		m, err := readMessage(from)

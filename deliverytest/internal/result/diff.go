@@ -146,10 +146,10 @@ func diff(want, got Result, copies map[key][]bool) []Difference {
 	var extra Result
 	for _, e := range surplus {
 		if k := e.key(); len(copies[k]) > 0 {
-			topic := strings.TrimPrefix(e.Source, Topic)
-			list = append(list, Difference{
-				Kind: Copy, Source: e.Source, HasID: copies[k][0], Name: "copies of " + topic, Text: fmt.Sprintf("the topic %s gets a second copy of %s", topic, Short(k.row)),
-			})
+			d := Difference{Kind: Copy, Source: e.Source, Text: describe(e, "", "gets a second copy of", "takes effect twice with")}
+			kind, name, _ := strings.Cut(e.Source, ":")
+			d.Name, d.HasID = "copies of "+name, copies[k][0] && kind+":" == Topic // only an idempotency key tells a host of a copy
+			list = append(list, d)
 			copies[k] = copies[k][1:]
 		} else {
 			extra = append(extra, e)
@@ -158,7 +158,7 @@ func diff(want, got Result, copies map[key][]bool) []Difference {
 	for _, e := range missing {
 		i, fields := nearest(e, extra)
 		if i < 0 {
-			list = append(list, Difference{Kind: Missing, Source: e.Source, Name: "missing " + e.Source, Text: describe(e, "lacks", "never gets")})
+			list = append(list, Difference{Kind: Missing, Source: e.Source, Name: "missing " + e.Source, Text: describe(e, "lacks", "never gets", "never takes effect with")})
 			continue
 		}
 		for _, field := range fields {
@@ -171,18 +171,21 @@ func diff(want, got Result, copies map[key][]bool) []Difference {
 		extra = slices.Delete(extra, i, i+1)
 	}
 	for _, e := range extra {
-		list = append(list, Difference{Kind: Extra, Source: e.Source, Name: "extra " + e.Source, Text: describe(e, "has the extra row", "gets the extra message")})
+		list = append(list, Difference{Kind: Extra, Source: e.Source, Name: "extra " + e.Source, Text: describe(e, "has the extra row", "gets the extra message", "also takes effect with")})
 	}
 	rank := func(d Difference) string {
 		followsFromRow := strings.HasPrefix(d.Is, `"<new `) && strings.HasPrefix(d.Should, `"<new `)
-		return fmt.Sprint(followsFromRow, !strings.HasPrefix(d.Source, Topic), IsInbox(d.Source), d.Source)
+		return fmt.Sprint(followsFromRow, !isSent(d.Source), IsInbox(d.Source), d.Source)
 	}
 	slices.SortStableFunc(list, func(a, b Difference) int { return cmp.Compare(rank(a), rank(b)) })
 	return list
 }
 
-// describe returns a clause about e, with the verb for a table or that for a topic.
-func describe(e Entry, ofTable, ofTopic string) string {
+// describe returns a clause about e, with the verb for its kind of source.
+func describe(e Entry, ofTable, ofTopic, ofCall string) string {
+	if call, ok := strings.CutPrefix(e.Source, Call); ok {
+		return fmt.Sprintf("the call %s %s %s", call, ofCall, Short(e.Row.String()))
+	}
 	if topic, ok := strings.CutPrefix(e.Source, Topic); ok {
 		return fmt.Sprintf("the topic %s %s %s", topic, ofTopic, Short(e.Row.String()))
 	}

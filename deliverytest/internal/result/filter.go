@@ -19,7 +19,7 @@ func Patterns(patterns []string) Filter {
 		name := source
 		for _, part := range append(strings.Split(field, "."), "") {
 			for _, pattern := range patterns {
-				if ok, _ := path.Match(pattern, name); ok {
+				if matches(pattern, name) {
 					return true
 				}
 			}
@@ -29,6 +29,15 @@ func Patterns(patterns []string) Filter {
 		}
 		return false
 	}
+}
+
+// matches is [path.Match], but in a call a star also stands for several parts of the path.
+func matches(pattern, name string) bool {
+	if strings.HasPrefix(name, Call) {
+		pattern, name = strings.ReplaceAll(pattern, "/", "\n"), strings.ReplaceAll(name, "/", "\n")
+	}
+	ok, _ := path.Match(pattern, name)
+	return ok
 }
 
 // attemptWord exists because a right service may count its failures, which the undisturbed run cannot show. The
@@ -57,9 +66,12 @@ var outboxWord = regexp.MustCompile(`(?i)(?:^|[_. ])outbox(?:es)?(?:$|_)`)
 // IsOutbox reports whether source is a table that is named like an outbox.
 func IsOutbox(source string) bool { return IsTable(source) && outboxWord.MatchString(source) }
 
-// IsTable reports whether source is neither a topic nor a state.
-func IsTable(source string) bool {
-	return !strings.HasPrefix(source, Topic) && !strings.HasPrefix(source, State)
+// IsTable reports whether source is no topic, call or state.
+func IsTable(source string) bool { return !isSent(source) && !strings.HasPrefix(source, State) }
+
+// isSent reports whether source is a topic or a call.
+func isSent(source string) bool {
+	return strings.HasPrefix(source, Topic) || strings.HasPrefix(source, Call)
 }
 
 // TableNamed returns the source of r that a statement may mean by the given name.

@@ -14,7 +14,7 @@ import (
 func copiesIn(rows []row) (indices []int) {
 	seen := map[key]bool{}
 	for i, r := range rows {
-		if !strings.HasPrefix(r.Source, Topic) {
+		if !isSent(r.Source) {
 			continue
 		}
 		k := render(rows[i:i+1], func(p *part) string { return map[partKind]string{reading: "<now>", amount: p.mask}[p.kind] })[0].key()

@@ -18,6 +18,7 @@ import (
 const (
 	Topic = "publish:"
 	State = "state:"
+	Call  = "call:"
 )
 
 // A Row maps each column to a JSON literal. A column that holds JSON is replaced by its

@@ -13,6 +13,7 @@ const (
 	Hold             // a write runs, and commits only once its After has returned
 	Lose             // the broker does not keep a publish, but reports success if it is asked
 	Misroute         // no queue takes a publish
+	Throttle         // the client is told that it makes too many requests
 )
 
 // A Gate decides about the steps of one process on one server. Its methods may block.
@@ -41,17 +42,18 @@ type Answer struct {
 	IsInTx, HasFailed bool
 	// Remark is a line for the story.
 	Remark string
-	// Outcome is that of a publish.
+	// Outcome is that of a publish, or of a request that writes.
 	Outcome Outcome
 }
 
-// An Outcome is what has become of a publish.
+// An Outcome is what has become of a step that sends something.
 type Outcome int
 
 const (
 	Dropped Outcome = iota
 	Stored
 	Forwarded // it is left to the queue of another service
+	Shadowed  // it has no effect, since another request has had its idempotency key
 )
 
 // Acknowledge reports whether a process may give up a message. text says how, such as "rejects it".

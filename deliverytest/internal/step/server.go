@@ -9,7 +9,10 @@ import (
 // A Product is a kind of server, such as Kafka. A run opens it when a process first asks for its address.
 type Product struct {
 	Name string
-	Open func() (Server, error)
+	// Port is its usual one, if it has any. IsWeb is set for a host that speaks HTTP, whose Name is then its address.
+	Port  int
+	IsWeb bool
+	Open  func() (Server, error)
 }
 
 // A Server is empty at first, and nothing but its run uses it. It may also be a [Store], a [Parker] or a [Diagnoser].
@@ -53,6 +56,11 @@ type Client interface {
 	// Serve carries a connection until it is closed, and the server has dealt with its requests.
 	// ctx ends with the process.
 	Serve(ctx context.Context, conn net.Conn)
+}
+
+// A StandIn is a client that must be told if the process takes it for another server of its kind.
+type StandIn interface {
+	StandIn()
 }
 
 // A Consumer is the client of a broker.

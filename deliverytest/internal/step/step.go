@@ -19,6 +19,10 @@ const (
 	Ack                      // it gives up a message for good, or answers a request
 	Housekeeping             // a driver sends it at moments that differ between runs, so it gets no fault
 
+	Fetch // it is a request by HTTP that only reads
+	Send  // it is one that writes
+	Reply // it is the answer to that
+
 	Query // it is a statement of none of the following kinds
 	Write
 	Begin
@@ -44,8 +48,11 @@ type Step struct {
 	CommitsItself, IsBesideTx, IsSchemaWork bool
 
 	// Message is what a publish sends. An Ack has a Topic if its message is known to come from the service itself.
+	// For HTTP, its Topic names the request, its Headers hold parts of the URL, and its Key is the resource that it replaces.
 	Message Message
 	Risk    Risk
+	// Secrets holds the values of a request that may be secret.
+	Secrets []string
 
 	// A [Work] sets these: for a later step with the same name, and for a publish that none of the service's queues takes.
 	IsRepeat, IsUnrouted bool
@@ -53,6 +60,12 @@ type Step struct {
 
 // IsStatement reports whether s goes to a database.
 func (s Step) IsStatement() bool { return s.Kind >= Query }
+
+// IsHTTP reports whether s is a request by HTTP, or the answer to one.
+func (s Step) IsHTTP() bool { return s.Kind == Fetch || s.Kind == Send || s.Kind == Reply }
+
+// Sends reports whether s has an effect that cannot be taken back.
+func (s Step) Sends() bool { return s.Kind == Publish || s.Kind == Send }
 
 // IsControl reports whether s begins or ends a transaction.
 func (s Step) IsControl() bool { return s.Kind == Begin || s.Kind == Commit || s.Kind == Rollback }

@@ -1,0 +1,203 @@
+package engine
+
+import (
+	"cmp"
+	"fmt"
+	"net"
+	"slices"
+	"strconv"
+	"sync"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/closed"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/idle"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/judge"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+)
+
+// This file connects the network of a closed command to its process.
+
+// traffic holds what all runs of a test have learned about the addresses of its program.
+type traffic struct {
+	// ownPorts holds each port on which it has listened, and notes each line for the log of the test.
+	ownPorts, notes sync.Map
+}
+
+// Notes returns lines about the addresses that the program has used without a word from the test.
+func (t *Test) Notes() (notes []string) {
+	t.traffic.notes.Range(func(note, _ any) bool {
+		notes = append(notes, note.(string))
+		return true
+	})
+	slices.Sort(notes)
+	return notes
+}
+
+// A host is the [closed.Owner] of one command. In production, that has a machine of its own.
+type host struct {
+	*Process
+	// listening holds the port that stands for each of its own. It is guarded by run.mu.
+	listening map[int]int
+}
+
+// newNetwork returns the network for c, which p closes when it has ended.
+func (p *Process) newNetwork(c Command) (*closed.Network, error) {
+	h := &host{p, map[int]int{}}
+	policy := &closed.Policy{Settings: slices.Concat(c.Env, c.Args), Own: h.own, Usual: p.usual}
+	for from, to := range c.Routes {
+		route, err := p.route(from, to)
+		if err != nil {
+			return nil, fmt.Errorf("the route from %q: %w", from, err)
+		}
+		policy.Routes = append(policy.Routes, route)
+	}
+	return closed.NewNetwork(policy, h)
+}
+
+func (p *Process) route(from, to string) (route closed.Route, err error) {
+	if route.From, err = closed.Parse(from); err != nil || to == "" {
+		return route, err
+	}
+	target, err := closed.Parse(to)
+	switch {
+	case err != nil:
+		return route, fmt.Errorf("its target %w", err)
+	case route.From.IsPath() && to != from, target.IsPath() && to != from:
+		return route, fmt.Errorf("a Unix socket can only lead to itself")
+	case target.IsPath():
+		return closed.Route{From: target, To: to}, nil
+	case target.Port == 0:
+		return route, fmt.Errorf("its target has no port")
+	}
+	addr, err := net.ResolveTCPAddr("tcp4", target.String())
+	if err != nil {
+		return route, err
+	}
+	route.To = addr.String()
+	for _, l := range p.linksTo(func(l *link) bool { return l.Addr() == route.To }) {
+		l.standIn()
+	}
+	return route, nil
+}
+
+// standIn returns the address of l, for a client that has meant another server of its kind.
+func (l *link) standIn() string {
+	if s, ok := l.Client.(step.StandIn); ok {
+		s.StandIn()
+	}
+	return l.Addr()
+}
+
+// own returns the address of the handler, the proxy or the command that a stands for, or "".
+func (h *host) own(a closed.Address) string {
+	for _, name := range []string{a.String(), a.Host} {
+		isServed := func(l *link) bool {
+			return l.product.IsWeb && l.product.Name == name && (name != a.Host || a.Port == 80 || a.Port == 443)
+		}
+		if served := h.linksTo(isServed); len(served) > 0 {
+			return served[0].Addr()
+		}
+	}
+	if !a.IsLocal() {
+		return ""
+	}
+	if len(h.linksTo(func(l *link) bool { return l.Addr() == loopback(a.Port) })) > 0 {
+		return loopback(a.Port)
+	}
+	h.run.mu.Lock()
+	defer h.run.mu.Unlock()
+	if port := cmp.Or(h.listening[a.Port], h.portFor[a.Port]); port != 0 {
+		return loopback(port)
+	}
+	return ""
+}
+
+func loopback(port int) string { return net.JoinHostPort("127.0.0.1", strconv.Itoa(port)) }
+
+// usual returns the address of the run's server that usually has the port of a, or "". A broker must have been asked for in Start.
+func (p *Process) usual(a closed.Address) string {
+	if p.run.Database.Port == a.Port {
+		p.Attach(p.run.Database)
+	}
+	found := p.linksTo(func(l *link) bool { return l.product.Port == a.Port && a.Port != 0 })
+	if len(found) == 0 {
+		return ""
+	}
+	p.run.traffic.notes.Store(fmt.Sprintf("%s leads to %s of the run", a, found[0].product.Name), true)
+	return found[0].standIn()
+}
+
+// Addr returns the address at which the test reaches a port of the program of p.
+func (p *Process) Addr(port int) string {
+	if port < 1 || port > 65535 {
+		p.Refuse(fmt.Sprintf("the port %d is not valid", port))
+	}
+	return loopback(p.portOf(port))
+}
+
+// portOf returns the port that stands for one of the program. It reserves one if there is none yet.
+func (p *Process) portOf(port int) (stands int) {
+	if p.run.locked(func() { stands = p.portFor[port] }); stands != 0 {
+		return stands
+	}
+	free := p.FreePort()
+	p.run.mu.Lock()
+	defer p.run.mu.Unlock()
+	p.portFor[port] = cmp.Or(p.portFor[port], free)
+	return p.portFor[port]
+}
+
+func (h *host) Listen(port int) int {
+	if port == 0 {
+		return h.FreePort()
+	}
+	r, stands := h.run, h.portOf(port)
+	r.traffic.ownPorts.Store(port, true)
+	r.mu.Lock()
+	h.listeners[port] = cmp.Or(h.listeners[port], h)
+	isTaken, earlier := h.listeners[port] != h, h.listening[port]
+	r.mu.Unlock()
+	if isTaken && earlier == 0 { // as when the consumer and the relay both serve their metrics there
+		earlier = h.FreePort()
+	}
+	stands = cmp.Or(earlier, stands)
+	r.locked(func() { h.listening[port] = stands })
+	return stands
+}
+
+// Refused ends the run, unless a is for telemetry. A program that is starting may also call itself before it listens, so that waits for its first message.
+func (h *host) Refused(a closed.Address, d closed.Decision) {
+	r := h.run
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	switch {
+	case d == closed.Silence:
+		r.traffic.notes.Store(fmt.Sprintf("%s is taken for telemetry, and is refused", a), true)
+	case !a.IsLocal():
+		r.giveUpLocked(judge.Misuse, closed.Refusal(a))
+	case h.work == nil || h.Phase == idle.Starting:
+		if !slices.Contains(r.refused, a) {
+			r.refused = append(r.refused, a)
+		}
+	default:
+		r.refused = []closed.Address{a}
+		r.checkRefused()
+	}
+}
+
+// refusal returns the text for a local port that the program has tried to reach, and that is not its own, or "". The caller holds r.mu.
+func (r *run) refusal() string {
+	for _, a := range r.refused {
+		if _, isOwn := r.traffic.ownPorts.Load(a.Port); !isOwn {
+			return closed.Refusal(a)
+		}
+	}
+	return ""
+}
+
+// checkRefused ends the run if there is such a port. The caller holds r.mu.
+func (r *run) checkRefused() {
+	if text := r.refusal(); text != "" {
+		r.refused = nil
+		r.giveUpLocked(judge.Misuse, text)
+	}
+}
