@@ -8,6 +8,9 @@ GOTESTSUM   ?= gotest.tools/gotestsum@v1.13.0
 # Builds the releases. The linter cannot read a newer language than that of the Go that built it.
 LATEST_GO ?= go1.27.3
 
+# The oldest and the newest Go that must close a program of deliverytest. .ci/services installs the first.
+test-module: export DELIVERYLINT_TOOLCHAINS ?= go1.22.12 $(LATEST_GO)
+
 # Measured by make bench, beside staticcheck.
 TREE ?= examples/shop
 
@@ -68,7 +71,7 @@ QUICK := . ./test/compare ./analyzers/... ./internal/base/... ./internal/know/..
 	./internal/run/settings ./internal/cli/report
 
 # The packages of deliverytest that need no server.
-PURE := ./internal/step ./internal/fault ./internal/plan ./internal/idle ./internal/judge ./internal/result ./internal/source
+PURE := ./internal/step ./internal/fault ./internal/plan ./internal/idle ./internal/judge ./internal/result ./internal/source ./internal/closed ./internal/web
 
 # The compiler and the analyses are faster with fewer collections.
 CHECKS := setup build test test-quick test-main test-race test-module test-windows test-latest-go release lint

@@ -41,7 +41,8 @@
 // sequences return during a run are not those of an empty database.
 //
 // Give the service a fake of its publisher that calls [Process.Publish]. If it has
-// an outbox, pass one round of its relay to [Process.Relay].
+// an outbox, pass one round of its relay to [Process.Relay]. If it calls another
+// service by HTTP, answer for that with [Process.Serve].
 //
 // # Testing a program
 //
@@ -71,19 +72,19 @@
 // The test finds the poll of a relay by itself. It waits out the program's ticker
 // and backoffs, so make them short.
 //
-// The program inherits no environment, but it can still read a file such as
-// .env, and call any host. The test misses work that it does from memory long
-// after its acknowledgement.
+// The program inherits no environment, and reaches only what the test provides,
+// whatever a file such as .env says; see [Process.Run]. The test misses work that
+// it does from memory long after its acknowledgement.
 //
 // # Steps and results
 //
 // A step is a statement that reaches the database through [Process.URL], a
-// publish or acknowledgement on one of the test's brokers, a call of
-// [Process.Publish], or a call that the test wraps in [Process.Step].
+// publish or acknowledgement on one of the test's brokers, a request to a host of
+// [Process.Serve], a call of [Process.Publish], or one that the test wraps in [Process.Step].
 // Any driver works that speaks PostgreSQL's protocol without TLS.
 //
 // The result of a run is what it has changed in all tables, what it has
-// published, and each [State]. Only what differs between undisturbed runs is
+// published and requested, and each [State]. Only what differs between undisturbed runs is
 // masked: a time must keep its offset from the clock, and a generated ID the
 // rows and messages around it. Stable headers are compared, and so is the order
 // of messages with one key.

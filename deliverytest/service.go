@@ -50,6 +50,7 @@ type Service[M any] struct {
 	//	publish:metrics.*         some topics
 	//	publish:orders.trace_id   a field of the messages to the topic orders
 	//	state:cache               a State
+	//	call:POST pay.example/*   some HTTP requests
 	Ignore []string
 
 	// DeadLetters lists where the service keeps the messages that it gives up:
@@ -75,6 +76,7 @@ type Service[M any] struct {
 //   - if two replicas get it, or get it and the next one, with one of them paused at each step;
 //   - if the process crashes before each step, or before its acknowledgement;
 //   - if each step fails once, or its server is down for several attempts;
+//   - if an HTTP request gets the status 429, or its answer is lost;
 //   - if a broker loses a publish that is unconfirmed or transient, or that none of the service's queues takes;
 //   - if the relays of two replicas run at once;
 //   - for a program, if the next message comes while a step hangs.
@@ -121,8 +123,8 @@ func (s Service[M]) Late(t *testing.T, messages ...M) {
 //	s.Accept("redelivery: stats.views too high", "the count may be a little high")
 //	s.Accept("crash, duplicate race: copies of mail", "a second mail is rare")
 //
-// The word "fault" stands for "crash", "failure" and "outage", and "redelivery"
-// also for duplicates, their races and "overtaking". Everything else is still
+// The word "fault" stands for "crash", "failure", "outage", "rate limit" and "lost answer",
+// and "redelivery" also for duplicates, their races and "overtaking". Everything else is still
 // checked. The test fails if no run needs the acceptance.
 //
 // These names are wider:

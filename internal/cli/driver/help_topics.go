@@ -62,9 +62,10 @@ the URL of a virtual host for tests. Give the service only the test's addresses:
   kafkatest.Addr(p, topics...)   127.0.0.1:PORT
   rabbitmqtest.URL(p)            amqp://guest:guest@127.0.0.1:PORT/
   natstest.URL(p)                nats://127.0.0.1:PORT
-A program inherits no environment, but it can read a file such as .env and call
-any host in it. If it needs such a file, write one into a new directory in
-Start, and pass that as Program.Dir. Give it p.FreePort() for each port.
+  p.Serve(host, handler)         http://127.0.0.1:PORT, for calls to that host
+A program inherits no environment, and reaches only these, whatever its .env
+says. Their usual ports and hosts lead there too. Any other connection fails the
+test, which prints the line to add. C code or a binary needs Program.Open.
 
 Then:
   1. Before the repair, run DELIVERYTEST_RECORD=1 go test -run NAME. That writes
