@@ -85,7 +85,7 @@ func (p *Process) Serve(host string, handler http.Handler) (url string) {
 		p.process.Refuse(fmt.Sprintf("Serve(%q) needs a host of the form HOST or HOST:PORT, and a handler", host))
 		return "http://127.0.0.1:0"
 	}
-	product, _ := p.hosts.LoadOrStore(address, web.NewProduct(address.String()))
+	product, _ := p.hosts.LoadOrStore(address, web.NewProduct(address.String(), p.sources.IsInCode))
 	client, addr := p.process.Attach(product.(*step.Product))
 	if client != nil {
 		web.Handle(p.process, client, handler)

@@ -42,12 +42,11 @@ func (s Service[M]) test(t *testing.T, q plan.Question, messages []M) {
 		if err := errors.Join(test.Close(), database.Close()); err != nil {
 			t.Error(err)
 		}
-		logNotes(t, test.Notes()...)
 	}()
 	trials, notes, err := test.Explore()
-	logNotes(t, notes...)
+	logNotes(t, append(notes, test.Notes()...)...)
 	if err != nil {
-		t.Fatal(err)
+		t.Fatal(test.Hide(err.Error()))
 	}
 	if !judgeAll(t, test, &judge.Judge{Question: q, Accepted: s.accepted, AcksEarly: test.AcksEarly, Locate: sources.Locate}, trials) {
 		return
@@ -56,12 +55,12 @@ func (s Service[M]) test(t *testing.T, q plan.Question, messages []M) {
 	t.Run("recorded", func(t *testing.T) {
 		t.Helper()
 		if note, err = compareWithFile(t, test, file); err != nil {
-			t.Error(err)
+			t.Error(test.Hide(err.Error()))
 		}
 	})
 	logNotes(t, note) // here, so that it also shows if only other subtests fail
 	if err := test.Finish(); err != nil {
-		t.Error(err)
+		t.Error(test.Hide(err.Error()))
 	}
 }
 
@@ -95,7 +94,7 @@ func (s Service[M]) validate(q plan.Question, messages int) error {
 func (s Service[M]) spec(q plan.Question, messages []M, database *step.Product, sources *source.Index) *engine.Spec {
 	spec := &engine.Spec{
 		Question: q, Ignore: s.Ignore, DeadLetters: s.DeadLetters, Timeout: s.Timeout, Attempts: s.Attempts,
-		Database: database, Password: postgres.Password(), OnBuild: sources.AddModule,
+		Database: database, Password: postgres.Password(), OnBuild: sources.AddProgram,
 	}
 	for _, m := range messages {
 		spec.Messages = append(spec.Messages, result.Describe(m))
@@ -145,7 +144,7 @@ func judgeAll(t *testing.T, test *engine.Test, j *judge.Judge, trials []*plan.Tr
 				v = j.Decide(trial, o, pattern(t))
 			}
 			if logNotes(t, v.Accepted...); v.Failure != "" {
-				t.Error(v.Failure)
+				t.Error(test.Hide(v.Failure))
 			}
 		})
 		if isMisuse = v.IsMisuse; isMisuse {
@@ -154,7 +153,7 @@ func judgeAll(t *testing.T, test *engine.Test, j *judge.Judge, trials []*plan.Tr
 	}
 	logNotes(t, j.Excused())
 	for _, report := range j.Causes() {
-		t.Error(report)
+		t.Error(test.Hide(report))
 	}
 	if !isMisuse && judged == len(trials) {
 		for _, err := range j.Unneeded() {

@@ -129,7 +129,7 @@ func TestClosed(t *testing.T) {
 	}
 	t.Run("secrets", func(t *testing.T) {
 		run := child{name: "pay new-key", only: "^(recorded|message_1)$/^lost_answer", dir: t.TempDir(), env: append(env[:3:3], record)}
-		output := run.expect(t, chargedTwice+`.*db.test:5432 leads to the database of the run`, "-test.v")
+		output := run.expect(t, "db.test:5432 leads to the database of the run.*"+chargedTwice, "-test.v")
 		file, err := os.ReadFile(filepath.Join(run.dir, "testdata/deliverytest/TestChild.Messages.json"))
 		if err != nil || !strings.Contains(string(file), `"call:POST pay.test/charges"`) || regexp.MustCompile("sk_live|Bearer").MatchString(output+string(file)) {
 			t.Errorf("the call is not recorded, or its token shows: %v\n%s%s", err, file, output)

@@ -124,6 +124,18 @@ func httpCases() []testCase {
 				}
 				return nil
 			}))},
+		{name: "httpRandomPath", test: messages(calling(nil, func(ctx context.Context, _ *app, url string, e event) error {
+			letters := strings.Map(func(c rune) rune { return 'a' + c%26 }, rand.Text()[:12])
+			return request(ctx, "GET", url+"/rates/"+letters, "", "")
+		}))},
+		{name: "httpQuery", only: duplicate, fails: `\(query\).seen": "x2x"`, test: messages(calling(nil, func(ctx context.Context, a *app, url string, e event) error {
+			seen := map[bool]string{false: "x1x", true: "x2x"}[a.memory[e.ID]]
+			a.memory[e.ID] = true
+			return request(ctx, "POST", url+"/debits?seen="+seen, "", e.ID)
+		}))},
+		{name: "httpProxy", fails: "takes bank for a proxy", test: messages(calling(nil, func(ctx context.Context, _ *app, url string, _ event) error {
+			return request(ctx, "CONNECT", url, "", "")
+		}))},
 		{name: "httpPanic", fails: "the handler of bank panics: broken", test: messages(calling(func(*deliverytest.Process) http.Handler {
 			return http.HandlerFunc(func(http.ResponseWriter, *http.Request) { panic("broken") })
 		}, right))},

@@ -130,7 +130,7 @@ func (p *Policy) Decide(a Address) (Decision, string) {
 
 var (
 	loopbackAddress = regexp.MustCompile(`(?i)(?:(?:^|[^\w.-])(?:localhost|127(?:\.\d+){3}|0\.0\.0\.0|\[::1?\])|(?:^|=)):(\d+)\b`)
-	portSetting     = regexp.MustCompile(`(?i)port[\w.-]*[= ](\d+)\b`)
+	portSetting     = regexp.MustCompile(`(?:(?:^|[^A-Za-z])(?i:(?:pg)?port)|[a-z]Port)(?:[_.-]\w+|\d)?"?[=: ] ?"?(\d+)\b`)
 )
 
 // namesWhole reports whether the settings have a, which must be on this machine.

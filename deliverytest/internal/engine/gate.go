@@ -107,6 +107,9 @@ func (r *run) call(through *Process, s step.Step) (step.Verdict, step.After) {
 		r.giveUpLocked(judge.Misuse, fmt.Sprintf("the program also sends %s while it is idle, so no two runs end alike. Add to Ignore: %q", s.Name, result.Call+m.Topic))
 	}
 	isWork := p.work != nil && !q.IsOfStart
+	if p.work == nil && !q.IsRoutine && r.watch.Learner != nil && s.Kind != step.Reply { // its answer may keep the program from starting
+		r.story.Step(p.name, s.Text, "")
+	}
 	return effect.Before, func(a step.Answer) step.Verdict {
 		r.mu.Lock()
 		defer r.mu.Unlock()
@@ -118,7 +121,7 @@ func (r *run) call(through *Process, s step.Step) (step.Verdict, step.After) {
 		}
 		switch {
 		case a.Outcome == step.Stored:
-			r.requests = result.AddRequest(r.requests, result.Request{Name: m.Topic, Resource: m.Key, Row: result.RequestRow(m.Headers, m.Body), Secrets: s.Secrets})
+			r.requests = result.AddRequest(r.requests, result.Request{Name: m.Topic, Resource: m.Key, Row: result.RequestRow(m.Headers, m.Body), Volatile: s.Volatile})
 		case a.Outcome == step.Shadowed && r.watch.Mode == idle.Undisturbed:
 			r.giveUpLocked(judge.Misuse, "two different requests of "+s.Name+" have the same idempotency key, so the second has no effect")
 		}

@@ -17,7 +17,6 @@ type playing struct {
 	judge.Outcome
 	got       result.Result
 	allowance *judge.Allowance
-	hide      func(string) string
 	// hasSequel is that of the fault, and hasRelayed reports whether the relay of a function has done anything.
 	hasSequel, hasRelayed bool
 	ended                 time.Time
@@ -35,7 +34,7 @@ func (t *Test) play(trial *plan.Trial) *playing {
 		r.fault.Fault = trial.Fault
 		o.Want, err = plays[trial.Play](r, trial.Messages)
 		o.got, err = r.snapshotUnless(err)
-		o.allowance, o.hide = r.allowance(), r.hide
+		o.allowance = r.allowance()
 		return err
 	})
 	if o.Err, o.ended = err, time.Now(); r == nil {
@@ -81,9 +80,6 @@ func (t *Test) Outcome(trial *plan.Trial) (*judge.Outcome, error) {
 		o.Differences = t.reordered(trial, o)
 	case len(o.Differences) > 0 && t.Question == plan.Messages && trial.Check == plan.RaceCheck && first == trial.Swap && t.isReply(first):
 		o.Differences, o.Excuses = nil, []string{"a race in which " + t.Question.NameOf(first) + " comes first, since it answers what its predecessor sends"}
-	}
-	for i, d := range o.Differences { // a row may hold the text of an error, with the URL of its request
-		o.Differences[i].Text = o.hide(d.Text)
 	}
 	return &o.Outcome, nil
 }

@@ -126,8 +126,8 @@ func (p *Process) build(c Command) (binary command.Binary, err error) {
 	case err != nil:
 	case !binary.IsClosed && len(c.Routes)+len(c.BuildFlags) > 0:
 		err = errors.New("a binary can have no Routes and no BuildFlags. Pass the directory of its main package")
-	case binary.Root != "":
-		p.run.OnBuild(binary.Root)
+	default:
+		p.run.OnBuild(binary.Path, binary.Root)
 	}
 	return binary, err
 }

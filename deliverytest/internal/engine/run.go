@@ -32,7 +32,7 @@ type run struct {
 	outdated *atomic.Pointer[run]
 	isShared bool
 	servers
-	secrets
+	secrets *secrets
 	// over is closed once the run has a problem.
 	over chan struct{}
 
@@ -64,6 +64,8 @@ type run struct {
 	problem    *judge.Problem
 	// refused holds the local ports that the program has tried to reach as it started.
 	refused []closed.Address
+	// sentSecrets holds what may be a secret in its requests.
+	sentSecrets []string
 	effects
 }
 
@@ -106,11 +108,10 @@ var epoch = time.Now()
 
 // newRun returns a run on a copy of a template, or on empty servers if that is nil.
 func (t *Test) newRun(from *template) (*run, error) {
-	r := &run{Spec: t.Spec, builder: &t.builder, traffic: &t.traffic, masks: t.masks, outdated: t.outdated, isShared: t.isShared, over: make(chan struct{})}
+	r := &run{Spec: t.Spec, builder: &t.builder, traffic: &t.traffic, secrets: &t.secrets, masks: t.masks, outdated: t.outdated, isShared: t.isShared, over: make(chan struct{})}
 	r.open, r.states, r.deduplicated = map[serverKey]step.Server{}, map[string]*state{}, map[[2]string]bool{}
 	r.changed.L, r.watch = &r.mu, idle.Watch{Habits: new(idle.Habits), Fault: &r.fault}
 	r.clock = result.Clock{Epoch: epoch, Began: time.Now()}
-	r.addSecret(t.Password)
 	r.become(function{r}, 30*time.Second, 12)
 	if from == nil {
 		return r, nil

@@ -11,51 +11,96 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/result"
 )
 
-// secrets holds what a run keeps out of all that the code under test prints or returns.
+// This file keeps secrets out of the output of a test, and out of its recorded file.
+
+// secrets is a set of them. It is safe for concurrent use.
 type secrets struct {
-	// guard is taken last, so a caller may hold run.mu.
-	guard sync.Mutex
-	// forms holds each secret, also as it is in a URL and in JSON. The longest come first.
+	mu sync.Mutex
+	// forms holds each, also as it is in a URL and in JSON. The longest come first.
 	forms []string
 }
 
-// addSecret reports whether text is a new one.
-func (s *secrets) addSecret(text string) bool {
-	s.guard.Lock()
-	defer s.guard.Unlock()
+func (s *secrets) add(text string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	if text == "" || slices.Contains(s.forms, text) {
-		return false
+		return
 	}
 	inJSON, _ := json.Marshal(text)
-	s.forms = append(s.forms, url.UserPassword("", text).String()[1:], url.QueryEscape(text), url.PathEscape(text), string(inJSON[1:len(inJSON)-1]), text)
+	forms := []string{url.UserPassword("", text).String()[1:], url.QueryEscape(text), url.PathEscape(text), string(inJSON[1 : len(inJSON)-1]), text}
+	s.forms = append(s.forms, slices.Compact(forms)...)
 	slices.SortStableFunc(s.forms, func(a, b string) int { return len(b) - len(a) })
-	s.forms = slices.Compact(s.forms)
-	return true
 }
 
 func (s *secrets) hide(text string) string {
-	s.guard.Lock()
-	defer s.guard.Unlock()
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	for _, form := range s.forms {
 		text = strings.ReplaceAll(text, form, result.Hidden)
 	}
 	return text
 }
 
-// hidden returns an error of the code under test, without the secrets.
-func (s *secrets) hidden(err error) error {
-	if err == nil || s.hide(err.Error()) == err.Error() {
+// Hide returns a report without the secrets, or the starts of those that it has cut short.
+func (t *Test) Hide(report string) string {
+	report = t.secrets.hide(report)
+	t.secrets.mu.Lock()
+	defer t.secrets.mu.Unlock()
+	for _, form := range t.secrets.forms {
+		for n := len(form) - 1; n >= result.ShortestSecret && strings.Contains(report, form[:result.ShortestSecret]); n-- {
+			report = strings.ReplaceAll(report, form[:n]+"...", result.Hidden+"...")
+		}
+	}
+	return report
+}
+
+// hide returns what the code under test has printed or returned, without the known secrets, and without what looks like one.
+func (r *run) hide(text string) string {
+	var own secrets
+	own.add(r.Password)
+	for _, secret := range result.SecretsIn(text) {
+		if r.mayBeSecret(secret) {
+			own.add(secret)
+		}
+	}
+	return r.secrets.hide(own.hide(text))
+}
+
+// hidden is [run.hide] for an error.
+func (r *run) hidden(err error) error {
+	if err == nil || r.hide(err.Error()) == err.Error() {
 		return err
 	}
-	return errors.New(s.hide(err.Error()))
+	return errors.New(r.hide(err.Error()))
+}
+
+func (r *run) mayBeSecret(text string) bool {
+	return len(text) >= result.ShortestSecret && !result.IsKnown(text, r.Messages, r.seedRows)
 }
 
 // learnSecrets is told those that a request may have. The caller holds r.mu.
 func (r *run) learnSecrets(candidates []string) {
-	const shortest = 6 // a shorter text occurs in too many others
 	for _, text := range candidates {
-		if len(text) >= shortest && !result.IsKnown(text, r.Messages, r.seedRows) && r.addSecret(text) {
-			r.story.Rewrite(r.hide)
+		if !slices.Contains(r.sentSecrets, text) && r.mayBeSecret(text) {
+			r.sentSecrets = append(r.sentSecrets, text)
+			r.secrets.add(text)
 		}
 	}
+}
+
+// unknownSecrets returns those of the requests of r, apart from the IDs that it has stored.
+func (r *run) unknownSecrets() *secrets {
+	var sent []string
+	r.locked(func() { sent = r.sentSecrets })
+	unknown := new(secrets)
+	if len(sent) == 0 {
+		return unknown
+	}
+	rows, _ := r.rows() // without them, all are hidden
+	for _, text := range sent {
+		if !result.IsKnown(text, nil, rows) {
+			unknown.add(text)
+		}
+	}
+	return unknown
 }

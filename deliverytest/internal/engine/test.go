@@ -31,8 +31,8 @@ type Spec struct {
 	Database *step.Product
 	// Password is replaced in all that the code under test prints or returns. It may be empty.
 	Password string
-	// OnBuild is told the directory of the module of each program that is built.
-	OnBuild func(dir string)
+	// OnBuild is told the binary of each program, and the directory of its module if it was built.
+	OnBuild func(binary, root string)
 	// MustPublish is set if an earlier execution of the test has published something.
 	MustPublish bool
 	// IsPartial is set if only some outcomes will be asked for, so that no trial is played ahead.
@@ -45,8 +45,10 @@ func (s *Spec) Ignores(source, field string) bool { return result.Patterns(s.Ign
 // A Test makes the runs for one Spec. Only one goroutine may use it.
 type Test struct {
 	*Spec
-	builder  command.Builder
-	traffic  traffic
+	builder command.Builder
+	traffic traffic
+	// secrets holds those of all runs.
+	secrets  secrets
 	template *template
 	masks    *result.Masks
 	reference
@@ -102,7 +104,7 @@ func (t *Test) Result() result.Result { return t.results[len(t.Messages)] }
 
 // Recorder returns what compares a result with a recorded file.
 func (t *Test) Recorder() result.Recorder {
-	return result.Recorder{Masks: t.masks, Seed: t.template.rows, Ignored: t.Ignores}
+	return result.Recorder{Masks: t.masks, Seed: t.template.rows, Ignored: t.Ignores, Hide: t.first.unknownSecrets().hide}
 }
 
 // LearnSetup runs Setup again, and masks the values that it generates. They are the same in all runs of a test, but not in the next test.

@@ -56,7 +56,9 @@ func (j *Judge) harmsOf(t *plan.Trial, o *Outcome) (harms []harm) {
 		case d.Lateness() < 0:
 			h.name += " too early"
 		}
-		harms = append(harms, h)
+		if !slices.ContainsFunc(harms, func(other harm) bool { return other.text == h.text }) {
+			harms = append(harms, h)
+		}
 	}
 	return harms
 }

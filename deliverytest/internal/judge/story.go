@@ -70,7 +70,7 @@ func (s *Story) Crashes(p string, index int) {
 
 var (
 	colors       = regexp.MustCompile(`\x1b\[[0-9;]*[a-zA-Z]`)
-	numbered     = regexp.MustCompile(`[\w.-]*\d[\w.-]*`)
+	numbered     = regexp.MustCompile(`[\w.-]*(?:\d|` + result.Hidden + `)[\w.-]*`)
 	traceHeading = regexp.MustCompile(`^goroutine \d+ .*:$`)
 )
 
@@ -100,16 +100,6 @@ func (s *Story) Prints(p, text string) {
 		s.traced = p
 	}
 	s.output = append(s.output[max(0, len(s.output)-kept+1):], p+" "+result.Short(text))
-}
-
-// Rewrite replaces each text so far.
-func (s *Story) Rewrite(with func(string) string) {
-	for i := range s.lines {
-		s.lines[i].text = with(s.lines[i].text)
-	}
-	for i := range s.output {
-		s.output[i] = with(s.output[i])
-	}
 }
 
 // HasPrinted reports whether the last output contains text.

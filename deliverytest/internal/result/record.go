@@ -18,6 +18,21 @@ type Recorder struct {
 	*Masks
 	Seed    map[string][]string
 	Ignored Filter
+	// Hide, if set, replaces the secrets in a text.
+	Hide func(string) string
+}
+
+// hidden returns r without secrets. Its masks must be in place, since a generated ID may look like one.
+func (x Recorder) hidden(r Result) Result {
+	if x.Hide == nil {
+		return r
+	}
+	return r.rewrite(func(e Entry, name string) string {
+		if literal := e.Row[name]; strings.HasPrefix(literal, `"`) {
+			return x.Hide(literal)
+		}
+		return e.Row[name]
+	})
 }
 
 // Record returns the file for r.
@@ -25,7 +40,7 @@ func (x Recorder) Record(r Result) *File {
 	rows := x.split(r.Without(x.Ignored))
 	matchTimes(rows, nil)
 	places := x.places(rows)
-	f := &File{Version: FileVersion, entries: collapse(render(rows, func(p *part) string {
+	f := &File{Version: FileVersion, entries: collapse(x.hidden(render(rows, func(p *part) string {
 		switch {
 		case p.kind == amount:
 			return anyAmount
@@ -35,7 +50,7 @@ func (x Recorder) Record(r Result) *File {
 			return ""
 		}
 		return p.mask
-	}))}
+	})))}
 	if len(r) > 0 {
 		f.recorded = r[0].Clock
 		f.recorded.Ended = f.recorded.Ended.Add(time.Second) // the file has no fraction
@@ -193,7 +208,7 @@ func (x Recorder) translate(f *File, want, r Result, clock Clock) (stored, got R
 	for field, parts := range times {
 		c.match(strings.Join(sortedKeys(byField[field]), " "), parts)
 	}
-	got = render(rows, ownMask).rewrite(func(e Entry, name string) string {
+	got = x.hidden(render(rows, ownMask)).rewrite(func(e Entry, name string) string {
 		s := byField[e.Source+"."+name]
 		if _, isStored := s[e.Row[name]]; !isStored && !e.IsRemoved && s[quote(anyAmount)].Row != nil && number.MatchString(e.Row[name]) {
 			return quote(anyAmount)

@@ -20,7 +20,7 @@ func (e execution) recorder() (Recorder, Result) {
 	later := e.at.Add(3 * time.Second)
 	m, first := NewMasks(e.seed, e.messages), e.runs(0, e.at).At(clockAt(e.at))
 	m.Learn([]Result{first}, []Result{e.runs(1, later).At(clockAt(later))})
-	return Recorder{m, e.seed, Patterns(e.ignored)}, first
+	return Recorder{m, e.seed, Patterns(e.ignored), nil}, first
 }
 
 func (e execution) record() string {

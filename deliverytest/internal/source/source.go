@@ -2,6 +2,7 @@
 package source
 
 import (
+	"bytes"
 	"fmt"
 	"go/scanner"
 	"go/token"
@@ -10,6 +11,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"runtime"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -21,11 +23,17 @@ type Index struct {
 	// lines holds the position for each text, or "" if there are several. modules reports whether each has been read.
 	lines   map[string]string
 	modules map[string]bool
+	// binaries holds the paths of the test and its programs, and isInCode what was found in them.
+	binaries []string
+	isInCode map[string]bool
 }
 
 // NewIndex returns an index of the module that dir belongs to.
 func NewIndex(dir string) *Index {
-	x := &Index{lines: map[string]string{}, modules: map[string]bool{}}
+	x := &Index{lines: map[string]string{}, modules: map[string]bool{}, isInCode: map[string]bool{}}
+	if test, err := os.Executable(); err == nil {
+		x.binaries = []string{test}
+	}
 	x.AddModule(dir)
 	return x
 }
@@ -42,6 +50,31 @@ func (x *Index) AddModule(dir string) {
 			return
 		}
 	}
+}
+
+// AddProgram adds a binary, and the module in root unless that is empty.
+func (x *Index) AddProgram(binary, root string) {
+	if root != "" {
+		x.AddModule(root)
+	}
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	if !slices.Contains(x.binaries, binary) {
+		x.binaries = append(x.binaries, binary)
+	}
+}
+
+// IsInCode reports whether text occurs in one of the binaries. Each later call for it has the same result.
+func (x *Index) IsInCode(text string) bool {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	if _, isKnown := x.isInCode[text]; !isKnown {
+		x.isInCode[text] = slices.ContainsFunc(x.binaries, func(name string) bool {
+			code, _ := os.ReadFile(name)
+			return bytes.Contains(code, []byte(text))
+		})
+	}
+	return x.isInCode[text]
 }
 
 // AddCall records that the caller of its caller makes the step with the given text. It prefers the code under test to a fake that it calls.

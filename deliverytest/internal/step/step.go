@@ -51,8 +51,8 @@ type Step struct {
 	// For HTTP, its Topic names the request, its Headers hold parts of the URL, and its Key is the resource that it replaces.
 	Message Message
 	Risk    Risk
-	// Secrets holds the values of a request that may be secret.
-	Secrets []string
+	// Secrets holds the values of a request that may be secret, and Volatile those of them that need not be the same next time.
+	Secrets, Volatile []string
 
 	// A [Work] sets these: for a later step with the same name, and for a publish that none of the service's queues takes.
 	IsRepeat, IsUnrouted bool

@@ -16,6 +16,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/deliverytest/internal/result"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
 )
 
@@ -28,46 +29,70 @@ var (
 	number  = regexp.MustCompile(`^-?\d{1,10}(?:\.\d+)?$`)
 	// keyName matches the headers and fields by which providers know a repeated request.
 	keyName = regexp.MustCompile(`(?i)^(?:(?:x-|i-twilio-)?idempoten(?:cy|ce|t)[-_]?(?:key|token|id)|paypal-request-id|repeatability-request-id|(?:webhook|svix)-id)$`)
-	// secretName matches the headers and fields that may hold a secret.
-	secretName = regexp.MustCompile(`(?i)secret|passw|pwd|token|credential|assertion|signature|cookie|authorization|(?:^|[-_])(?:auth|pass|sig|key|appid)$|(?:api|access|private)key`)
+	// volatileName matches those of the secrets that a client renews.
+	volatileName = regexp.MustCompile(`(?i)token|assertion|signature|cookie|authorization|jwt|(?:^|[-_])sig$`)
+	// presigning matches the parameters that make a URL valid for a while.
+	presigning = regexp.MustCompile(`(?i)^x-(?:amz|goog)-|^expires$`)
+	// oauthGrant matches the values of grant_type in a request for an access token.
+	oauthGrant = regexp.MustCompile(`^(?:client_credentials|password|refresh_token|authorization_code|urn:.*)$`)
 )
 
-func isWord(text string) bool { return word.MatchString(text) && !hexWord.MatchString(text) }
+// A host describes the requests to one.
+type host struct {
+	name string
+	// isInCode reports whether a text occurs in the code under test.
+	isInCode func(string) bool
+}
 
-// describe returns the step for a request to host, and its idempotency key, if it has one.
+// isWord reports whether text is the same for each entity. A random ID can have the shape of a long word, but is in no code.
+func (h host) isWord(text string) bool {
+	const short = 6
+	return word.MatchString(text) && !hexWord.MatchString(text) && (len(text) <= short || h.isInCode(text))
+}
+
+// describe returns the step for a request, and its idempotency key, if it has one.
 //
 // Its name has "ID" for each part of the path that is no word. Those parts, the query and the body are its message.
-func describe(host string, r *http.Request, body []byte) (s step.Step, key string) {
-	d := description{fields: map[string]string{}}
+func (h host) describe(r *http.Request, body []byte) (s step.Step, key string) {
+	d := description{host: h, fields: map[string]string{}}
 	for name, values := range r.Header {
-		d.inspect(name, values[0])
+		d.inspectOuter(name, values[0])
 	}
 	if user, password, ok := r.BasicAuth(); ok {
-		d.secrets = append(d.secrets, cmp.Or(password, user))
+		d.inspect("password", cmp.Or(password, user))
 	}
-	parts := strings.Split(r.URL.EscapedPath(), "/")
+	parts, query := strings.Split(r.URL.EscapedPath(), "/"), r.URL.Query()
 	for i, part := range parts {
-		if part != "" && !isWord(part) {
-			d.addField(fmt.Sprint("(path).", i), part, url.PathUnescape)
+		if value, _ := url.PathUnescape(part); part != "" && !h.isWord(part) {
+			d.addField(fmt.Sprint("(path).", i), value)
 			parts[i] = "ID"
 		}
 	}
-	for name, values := range r.URL.Query() {
-		d.inspect(name, values[0])
-		d.addField("(query)."+name, url.QueryEscape(strings.Join(values, ",")), url.QueryUnescape)
+	for name, values := range query {
+		if d.inspectOuter(name, values[0]); presigning.MatchString(name) || volatileName.MatchString(name) {
+			delete(query, name) // it is no part of the resource
+		}
+		if !presigning.MatchString(name) {
+			d.addField("(query)."+name, strings.Join(values, ","))
+		}
 	}
 	body = decode(r.Header, body)
-	var document any
-	json.Unmarshal(body, &document) // any other body has no names
-	d.walk("", document)
+	var outer map[string]any
+	json.Unmarshal(body, &outer) // any other body has no key
+	for name, value := range outer {
+		if text, ok := value.(string); ok {
+			d.inspectOuter(name, text)
+		}
+	}
+	d.walk("", string(body))
 
-	s = step.Step{Kind: step.Send, Name: r.Method + " " + host + strings.TrimSuffix(strings.Join(parts, "/"), "/"), Secrets: d.secrets}
+	s = step.Step{Kind: step.Send, Name: r.Method + " " + h.name + strings.TrimSuffix(strings.Join(parts, "/"), "/"), Secrets: d.secrets, Volatile: d.volatile}
 	s.Text, s.Shape, s.Message = s.Name, s.Name, step.Message{Topic: s.Name, Headers: d.fields, Body: body}
 	switch {
 	case slices.Contains([]string{"GET", "HEAD", "OPTIONS", "QUERY"}, r.Method), d.isForToken:
 		s.Kind = step.Fetch
 	case r.Method == "PUT", r.Method == "DELETE":
-		s.Message.Key = host + r.URL.RequestURI()
+		s.Message.Key = h.name + r.URL.EscapedPath() + "?" + query.Encode()
 	}
 	slices.Sort(d.keys)
 	return s, strings.Join(slices.Compact(d.keys), " ")
@@ -75,46 +100,62 @@ func describe(host string, r *http.Request, body []byte) (s step.Step, key strin
 
 // A description holds what has been found in a request.
 type description struct {
-	fields        map[string]string
-	keys, secrets []string
+	host
+	fields                  map[string]string
+	keys, secrets, volatile []string
 	// isForToken is set for a request of OAuth for an access token.
 	isForToken bool
 }
 
-// inspect looks at a header, or at a field of the query or the body.
-func (d *description) inspect(name, value string) {
-	switch {
-	case value == "":
-	case keyName.MatchString(name):
+// inspectOuter looks at a header, a parameter, or an outer field of the body. A key further down is that of something else.
+func (d *description) inspectOuter(name, value string) {
+	if keyName.MatchString(name) && value != "" {
 		d.keys = append(d.keys, value)
-	case name == "grant_type":
-		d.isForToken = true
-	case secretName.MatchString(name):
-		d.secrets = append(d.secrets, value, value[strings.LastIndexAny(value, " ")+1:]) // the second lacks a scheme such as Bearer
+	}
+	d.isForToken = d.isForToken || name == "grant_type" && oauthGrant.MatchString(value)
+	d.inspect(name, value)
+}
+
+// inspect notes a value that is named like a secret. An amount of tokens is none.
+func (d *description) inspect(name, value string) {
+	isVolatile := volatileName.MatchString(name)
+	if value == "" || keyName.MatchString(name) || !result.SecretName.MatchString(name) || isVolatile && number.MatchString(value) {
+		return
+	}
+	value = value[strings.LastIndex(value, " ")+1:] // without a scheme such as Bearer
+	if d.secrets = append(d.secrets, value); isVolatile || len(value) < result.ShortestSecret && !number.MatchString(value) {
+		d.volatile = append(d.volatile, value)
 	}
 }
 
-// addField adds a part of the URL. Any that is no word and no number may be a secret, whatever its name.
-func (d *description) addField(name, escaped string, unescape func(string) (string, error)) {
-	value, _ := unescape(escaped)
-	if d.fields[name] = value; value != "" && !isWord(value) && !number.MatchString(value) {
+// addField adds a part of the URL. Any that is no word, number or sentence may be a secret, whatever its name.
+func (d *description) addField(name, value string) {
+	if d.fields[name] = value; value != "" && !d.isWord(value) && !number.MatchString(value) && !strings.Contains(value, " ") {
 		d.secrets = append(d.secrets, value)
 	}
 }
 
+// walk inspects the strings in a value of JSON, and the documents and settings in those. All that is below credentials is one.
 func (d *description) walk(name string, value any) {
 	switch value := value.(type) {
 	case string:
-		d.inspect(name, value)
+		var document any
+		if strings.ContainsAny(value, "{[") && json.Unmarshal([]byte(value), &document) == nil {
+			d.walk(name, document)
+		} else {
+			d.inspect(name, value)
+			result.EachSetting(value, d.inspect)
+		}
 	case []any:
 		for _, element := range value {
 			d.walk(name, element)
 		}
 	case map[string]any:
 		for field, element := range value {
-			if name == "" || !keyName.MatchString(field) { // a key further down is that of something else
-				d.walk(field, element)
+			if result.SecretName.MatchString(name) && !volatileName.MatchString(name) {
+				field = name
 			}
+			d.walk(field, element)
 		}
 	}
 }

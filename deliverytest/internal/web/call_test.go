@@ -13,24 +13,28 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
 )
 
+// TestDescribe shows each request as it is compared, and after that what may be secret in it.
 func TestDescribe(t *testing.T) {
 	const form, id = "Content-Type: application/x-www-form-urlencoded", "0b9e1c52-7a41-4c8e-9d3f-5b6a7c8d9e0f"
 	for _, c := range []struct{ line, header, body, want string }{
-		{"GET /v1/payment_intents/pi_123", "", "", "reads GET h/v1/payment_intents/ID"},
-		{"POST /2010-04-01/Accounts/AC12/Messages.json", "", "", `POST h/ID/Accounts/ID/Messages.json {"(path).1": "xxxxx", "(path).3": "xxxxx"}`},
-		{"POST /bot12:AbC/sendMessage?chat=7&mode=html&k=s3cr3t", "", "", `POST h/ID/sendMessage {"(path).1": "xxxxx", "(query).chat": "7", "(query).k": "xxxxx", "(query).mode": "html"}`},
-		{"POST /?api_key=plain", "", "", `POST h {"(query).api_key": "xxxxx"}`},
-		{"POST /orders/o-1/ship?to=ann%40shop.test", "", "", `POST h/orders/ID/ship {"(path).2": "o-1", "(query).to": "ann@shop.test"}`},
-		{"PUT /orders/" + id, "", "{}", `replaces PUT h/orders/ID {"(path).2": "` + id + `", "body": {}}`},
-		{"DELETE /orders/deadbeef", "", "", `replaces DELETE h/orders/ID {"(path).2": "xxxxx"}`},
+		{"GET /v1/payment_intents/pi_123", "", "", "reads GET h/v1/payment_intents/ID; pi_123"},
+		{"POST /2010-04-01/Accounts/AC12/Messages.json", "", "", `POST h/ID/Accounts/ID/Messages.json {"(path).1": "2010-04-01", "(path).3": "AC12"}; 2010-04-01 AC12`},
+		{"POST /bot12:AbC/sendMessage?chat=7&text=a+b&k=s3cr3t", "", "", `POST h/ID/sendMessage {"(path).1": "bot12:AbC", "(query).chat": "7", "(query).k": "s3cr3t", "(query).text": "a b"}; bot12:AbC s3cr3t`},
+		{"POST /charges/vlnaunotzjdr", "", "", `POST h/charges/ID {"(path).2": "vlnaunotzjdr"}; vlnaunotzjdr`},
+		{"POST /?api_key=plain", "", "", `POST h {"(query).api_key": "xxxxx"}; plain`},
+		{"PUT /files/a?X-Amz-Signature=ab12&part=1", "", "{}", `replaces h/files/a?part=1 PUT h/files/ID {"(path).2": "a", "(query).part": "1", "body": {}}; a ab12`},
+		{"DELETE /orders/deadbeef", "", "", `replaces h/orders/deadbeef? DELETE h/orders/ID {"(path).2": "deadbeef"}; deadbeef`},
 		{"PATCH /stock", "Idempotency-Key: k", `{"n": 1}`, `key k PATCH h/stock {"n": 1}`},
-		{"POST /pay", "X-Request-Id: r", `{"a": {"idempotency_key": "k"}}`, `POST h/pay {"a.idempotency_key": "k"}`},
-		{"POST /pay", "", `{"idempotency_key": "k"}`, `key k POST h/pay {"idempotency_key": "k"}`},
-		{"POST /pay", "Authorization: Bearer abc", `{"copy": "abc", "user": {"password": "p"}, "card_token": "o-1"}`, `POST h/pay {"card_token": "o-1", "copy": "xxxxx", "user.password": "xxxxx"}`},
-		{"POST /pay", form, "amount=5&client_secret=s", `POST h/pay {"amount": "5", "client_secret": "xxxxx"}`},
+		{"POST /pay", "X-Request-Id: r", `{"a": {"idempotency_key": "k", "grant_type": "password"}}`, `POST h/pay {"a.grant_type": "password", "a.idempotency_key": "k"}`},
+		{"POST /pay", "", `{"idempotency_key": "k", "grant_type": "promotion"}`, `key k POST h/pay {"grant_type": "promotion", "idempotency_key": "k"}`},
+		{"POST /pay", "Authorization: Bearer abcdef", `{"copy": "is abcdef", "card_token": "o-1", "token": "` + id + `"}`,
+			`POST h/pay {"card_token": "o-1", "copy": "is xxxxx", "token": "` + id + `"}; ` + id + ` abcdef o-1`},
+		{"POST /pay", "", `{"credentials": {"value": "first1"}, "authKey": "second2", "back": "http://a/?token=third3"}`,
+			`POST h/pay {"authKey": "second2", "back": "http://a/?token=xxxxx", "credentials.value": "first1"}; first1 second2 third3`},
+		{"POST /pay", form, `token_amount=5&data={"api_key":"first1"}`, `POST h/pay {"data.(encoding)": "string", "data.api_key": "first1", "token_amount": "5"}; first1`},
 		{"POST /oauth2/token", form, "grant_type=client_credentials", "reads POST h/oauth2/token"},
 		{"POST /mail", "Content-Type: multipart/form-data; boundary=x1", "--x1\r\nContent-Disposition: form-data; name=to\r\n\r\nann\r\n--x1--\r\n", `POST h/mail {"to": "ann"}`},
-		{"POST /note", "", "some text", `POST h/note {"body": "some text"}`},
+		{"POST /note", "", "<a><Password>first1</Password></a>", `POST h/note {"body": "<a><Password>first1</Password></a>"}; first1`},
 	} {
 		head := fmt.Sprintf("%s HTTP/1.1\nContent-Length: %d\n%s", c.line, len(c.body), c.header)
 		r, err := http.ReadRequest(bufio.NewReader(strings.NewReader(strings.TrimSpace(head) + "\n\n" + c.body)))
@@ -38,19 +42,20 @@ func TestDescribe(t *testing.T) {
 			t.Fatal(err)
 		}
 		body, _ := io.ReadAll(r.Body)
-		s, key := describe("h", r, body)
-		request := result.Request{Name: s.Name, Row: result.RequestRow(s.Message.Headers, s.Message.Body), Secrets: s.Secrets}
+		s, key := host{"h", func(text string) bool { return text != "vlnaunotzjdr" }}.describe(r, body)
+		request := result.Request{Name: s.Name, Row: result.RequestRow(s.Message.Headers, s.Message.Body), Volatile: s.Volatile}
 		entries := result.Calls([]result.Request{request}, []string{"o-1 for ann@shop.test"}, map[string][]string{"orders": {`{"id":"` + id + `","error":"POST ?k=s3cr3t"}`}})
 		got := []string{s.Name, entries[0].Row.String()}
 		switch {
 		case s.Kind == step.Fetch:
 			got = []string{"reads", s.Name}
 		case s.Message.Key != "":
-			got = slices.Insert(got, 0, "replaces")
+			got = slices.Insert(got, 0, "replaces", s.Message.Key)
 		case key != "":
 			got = slices.Insert(got, 0, "key", key)
 		}
-		if got := strings.Join(got, " "); got != c.want {
+		slices.Sort(s.Secrets)
+		if got := strings.TrimSuffix(strings.Join(got, " ")+"; "+strings.Join(slices.Compact(s.Secrets), " "), "; "); got != c.want {
 			t.Errorf("%s:\n got %s\nwant %s", c.line, got, c.want)
 		}
 	}

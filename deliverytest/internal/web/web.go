@@ -21,29 +21,25 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
 )
 
-// NewProduct returns the product for a host, in the form HOST or HOST:PORT.
-func NewProduct(host string) *step.Product {
-	return &step.Product{Name: host, IsWeb: true, Open: func() (step.Server, error) { return &server{host: host}, nil }}
+// NewProduct returns the product for a host, in the form HOST or HOST:PORT. isInCode reports whether a text occurs in the code under test.
+func NewProduct(name string, isInCode func(string) bool) *step.Product {
+	return &step.Product{Name: name, IsWeb: true, Open: func() (step.Server, error) { return host{name, isInCode}, nil }}
 }
 
 // Handle gives the requests of a process to h. client is the result of [step.Host.Attach] for a product of this package.
 func Handle(process step.Host, client step.Client, h http.Handler) {
 	c := client.(*proxy)
-	keys := process.State("keys of "+c.host, func() (any, func() (any, error)) { return new(sync.Map), nil })
+	keys := process.State("keys of "+c.name, func() (any, func() (any, error)) { return new(sync.Map), nil })
 	c.provider.Store(&provider{h, keys.(*sync.Map)})
 }
 
-type server struct{ host string }
+func (h host) Connect(gate step.Gate, _ *net.TCPAddr) step.Client { return &proxy{host: h, gate: gate} }
 
-func (s *server) Connect(gate step.Gate, _ *net.TCPAddr) step.Client {
-	return &proxy{host: s.host, gate: gate}
-}
-
-func (*server) Close() error { return nil }
+func (host) Close() error { return nil }
 
 // A proxy serves one process.
 type proxy struct {
-	host     string
+	host
 	gate     step.Gate
 	provider atomic.Pointer[provider]
 }
@@ -85,7 +81,10 @@ func (x *proxy) Serve(ctx context.Context, conn net.Conn) {
 	case errors.Is(err, io.ErrUnexpectedEOF), errors.As(err, &cut):
 		return
 	case err != nil, r.ProtoMajor != 1, r.Header.Get("Upgrade") != "":
-		x.gate.Refuse("a client of " + x.host + " does not speak plain HTTP/1. gRPC, WebSockets and other protocols need a server of the test's own; see Program.Routes")
+		x.gate.Refuse("a client of " + x.name + " does not speak plain HTTP/1. gRPC, WebSockets and other protocols need a server of the test's own; see Program.Routes")
+		return
+	case r.Method == http.MethodConnect, r.URL.IsAbs():
+		x.gate.Refuse("a client takes " + x.name + ` for a proxy. Turn that off, as with "HTTPS_PROXY=" and "HTTP_PROXY=" in Env, and serve the hosts behind it`)
 		return
 	case r.Header.Get("Expect") != "":
 		io.WriteString(conn, "HTTP/1.1 100 Continue\r\n\r\n")
@@ -104,7 +103,7 @@ func (x *proxy) Serve(ctx context.Context, conn net.Conn) {
 
 // exchange returns the answer to a request, or nil if the connection is to be cut.
 func (x *proxy) exchange(r *http.Request, body []byte) *httptest.ResponseRecorder {
-	s, key := describe(x.host, r, body)
+	s, key := x.describe(r, body)
 	verdict, after := x.gate.Before(s)
 	if verdict == step.Cut {
 		return nil
@@ -131,7 +130,9 @@ func refusal(verdict step.Verdict) *httptest.ResponseRecorder {
 		status = http.StatusTooManyRequests
 		w.Header().Set("Retry-After", "1")
 	}
-	http.Error(w, step.InjectedFailure, status)
+	w.Header().Set("Content-Type", "application/json") // some clients try again only because they cannot read an error
+	w.WriteHeader(status)
+	fmt.Fprintf(w, `{"error": {"message": %q}, "message": %[1]q}`, step.InjectedFailure)
 	return w
 }
 
@@ -145,7 +146,7 @@ func (x *proxy) apply(s step.Step, key string, r *http.Request, body []byte) (w 
 	first.Lock()
 	defer first.Unlock()
 	if first.answer != nil {
-		if a.Remark = x.host + " knows the idempotency key, and repeats its answer"; first.fields != fields {
+		if a.Remark = x.name + " knows the idempotency key, and repeats its answer"; first.fields != fields {
 			a.Outcome = step.Shadowed
 		}
 		return first.answer, a
@@ -153,7 +154,7 @@ func (x *proxy) apply(s step.Step, key string, r *http.Request, body []byte) (w 
 	w = httptest.NewRecorder()
 	defer func() {
 		if v := recover(); v != nil {
-			x.gate.Refuse(fmt.Sprintf("the handler of %s panics: %v", x.host, v))
+			x.gate.Refuse(fmt.Sprintf("the handler of %s panics: %v", x.name, v))
 		}
 	}()
 	r.Body = io.NopCloser(bytes.NewReader(body))
@@ -161,7 +162,7 @@ func (x *proxy) apply(s step.Step, key string, r *http.Request, body []byte) (w 
 	w.Result() // it keeps the headers, so that later calls only read
 	switch hasSucceeded := w.Code < 300 || w.Code == http.StatusFound || w.Code == http.StatusSeeOther; {
 	case !hasSucceeded:
-		a.Remark = fmt.Sprintf("%s answers with the status %d", x.host, w.Code)
+		a.Remark = fmt.Sprintf("%s answers with the status %d", x.name, w.Code)
 	case s.Kind == step.Send:
 		first.answer, first.fields = w, fields
 		a.Rows, a.Outcome = 1, step.Stored
