@@ -59,7 +59,7 @@ func (p *Process) Publish(topic string, body any) error {
 }
 
 // Step makes call a step, such as a request to a cache. It returns the error of
-// call, or an injected one without calling it. The first word of name is the
+// call, or an injected one, before or after calling it. The first word of name is the
 // server: an outage at "redis SETNX" also fails "redis DEL".
 func (p *Process) Step(name string, call func() error) error {
 	p.sources.AddCall(name)

@@ -76,10 +76,14 @@ type Service[M any] struct {
 //   - if two replicas get it, or get it and the next one, with one of them paused at each step;
 //   - if the process crashes before each step, or before its acknowledgement;
 //   - if each step fails once, or its server is down for several attempts;
+//   - if a commit, publish or call takes effect, but returns an error;
 //   - if an HTTP request gets the status 429, or its answer is lost;
 //   - if a broker loses a publish that is unconfirmed or transient, or that none of the service's queues takes;
 //   - if the relays of two replicas run at once;
-//   - for a program, if the next message comes while a step hangs.
+//   - if a publish fails while several rows wait for the relay;
+//   - for a program, if the next message comes while a step hangs;
+//   - if it starts with a backlog, in which a step fails, a message is unreadable, or SIGTERM comes;
+//   - if its broker restarts, or its group rebalances.
 //
 // Of the steps that a loop repeats, only the first two and the last get faults.
 // The handler and the relay of a program each get one outage of each server.

@@ -27,6 +27,8 @@ type client struct {
 	// fetched holds the offset that it has last asked for in each topic.
 	fetched map[string]int64
 	members map[member]bool
+	// rebalancing holds the groups that it has yet to join again.
+	rebalancing map[string]bool
 }
 
 // A member is a consumer in a group. A static one is known by its instance.
@@ -46,19 +48,25 @@ func (c *client) Unfed() []string {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(c.fetched)), func(topic string) bool { return c.ends[topic] > 0 || step.IsForFailures(topic) })
 }
 
-// send produces m if the process reads its topic. A consumer without a group may otherwise start after it.
-func (c *client) send(m Message) (missing string, err error) {
-	if m.Topic == "" {
+// missing waits until the process reads a topic. A consumer without a group may otherwise start after its message.
+func (c *client) missing(topic string) (string, error) {
+	if topic == "" {
 		return "", errors.New("the Message has no Topic")
 	}
 	c.mu.Lock()
-	_, reads := c.fetched[m.Topic]
-	c.isFed[m.Topic] = c.isFed[m.Topic] || reads
-	c.mu.Unlock()
-	if !reads {
-		return "read the topic " + m.Topic, nil
+	defer c.mu.Unlock()
+	switch _, reads := c.fetched[topic]; {
+	case !reads:
+		return "read the topic " + topic, nil
+	case len(c.rebalancing) > 0:
+		return "join its group again", nil
 	}
-	record := &kgo.Record{Topic: m.Topic, Value: []byte(m.Body)}
+	c.isFed[topic] = true
+	return "", nil
+}
+
+func (c *client) send(m Message, body string) error {
+	record := &kgo.Record{Topic: m.Topic, Value: []byte(body)}
 	if m.Key != "" {
 		record.Key = []byte(m.Key)
 	}
@@ -68,12 +76,12 @@ func (c *client) send(m Message) (missing string, err error) {
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
 	if err := c.admin.ProduceSync(ctx, record).FirstErr(); err != nil {
-		return "", fmt.Errorf("producing to %s: %w", m.Topic, err)
+		return fmt.Errorf("producing to %s: %w", m.Topic, err)
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.ends[m.Topic] = max(c.ends[m.Topic], record.Offset+1)
-	return "", nil
+	return nil
 }
 
 // Unsettled looks at the messages of the test, and at those that the service sends to itself.

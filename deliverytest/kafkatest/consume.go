@@ -5,6 +5,7 @@ import (
 	"net"
 	"slices"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
@@ -32,6 +33,7 @@ func (c *client) join(x *exchange, request *kmsg.JoinGroupRequest) ([]byte, erro
 	}
 	c.createTopics(topics) // the client finds out what is missing
 	c.mu.Lock()
+	delete(c.rebalancing, request.Group)
 	for _, topic := range topics {
 		c.commits[subscription{request.Group, topic}] += 0
 	}
@@ -74,6 +76,27 @@ func (c *client) name(x *exchange, request *kmsg.JoinGroupRequest) ([]byte, erro
 	binary.BigEndian.PutUint16(probe.header[2:], asksForID)
 	_, err := edit(probe, func(r *kmsg.JoinGroupResponse) { request.MemberID = r.MemberID }) // without one, the join gets the same error
 	return nil, err
+}
+
+var _ step.Rebalancer = (*client)(nil)
+
+func (c *client) Rebalance() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for m := range c.members {
+		c.rebalancing[m.group] = true
+	}
+}
+
+// heartbeat is how a member learns of a rebalance. Its next join then causes one in kfake.
+func (c *client) heartbeat(x *exchange, request *kmsg.HeartbeatRequest) ([]byte, error) {
+	return edit(x, func(r *kmsg.HeartbeatResponse) {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		if c.rebalancing[request.Group] && r.ErrorCode == 0 {
+			r.ErrorCode = kerr.RebalanceInProgress.Code
+		}
+	})
 }
 
 // startAtFirst makes a new group look like one that has run before. Otherwise a client

@@ -66,7 +66,7 @@ func TestUnfed(t *testing.T) {
 	for _, topic := range topics {
 		c.noteFetch(&kmsg.FetchRequest{Topics: []kmsg.FetchRequestTopic{{Topic: topic, Partitions: make([]kmsg.FetchRequestTopicPartition, 1)}}})
 	}
-	if _, err := c.send(Message{Topic: "credits"}); err != nil || !slices.Equal(c.Unfed(), []string{"debits"}) {
+	if err := c.send(Message{Topic: "credits"}, ""); err != nil || !slices.Equal(c.Unfed(), []string{"debits"}) {
 		t.Errorf("got %q, %v", c.Unfed(), err)
 	}
 }

@@ -55,6 +55,10 @@ func Sender(p *deliverytest.Process) deliverytest.Handler[Message] {
 	host := step.HostOf(p)
 	c, _ := host.Attach(product)
 	return func(ctx context.Context, m Message) error {
-		return host.Send(step.Delivery{Topic: m.Topic, Log: m.Topic, Key: m.Key, Try: func() (string, error) { return c.(*client).send(m) }})
+		return host.Send(step.Delivery{
+			Topic: m.Topic, Log: m.Topic, Key: m.Key, Body: m.Body,
+			Missing: func() (string, error) { return c.(*client).missing(m.Topic) },
+			Try:     func(body string) (string, error) { return "", c.(*client).send(m, body) },
+		})
 	}
 }

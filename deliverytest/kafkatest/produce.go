@@ -1,7 +1,6 @@
 package kafkatest
 
 import (
-	"cmp"
 	"fmt"
 	"net"
 
@@ -42,8 +41,8 @@ func (c *client) produce(x *exchange, request *kmsg.ProduceRequest) ([]byte, err
 		answer, err = edit(x, func(r *kmsg.ProduceResponse) { c.noteStored(r, publishes) })
 	}
 	for _, p := range publishes {
-		if p.after != nil {
-			verdict = cmp.Or(p.after(step.Answer{Outcome: p.outcome}), verdict)
+		if p.after != nil && p.after(step.Answer{Outcome: p.outcome}) != step.Pass {
+			verdict = step.Cut
 		}
 	}
 	switch verdict {

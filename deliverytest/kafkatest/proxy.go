@@ -173,6 +173,8 @@ func (c *client) answer(x *exchange) ([]byte, error) {
 		}
 	case *kmsg.JoinGroupRequest:
 		return c.join(x, request)
+	case *kmsg.HeartbeatRequest:
+		return c.heartbeat(x, request)
 	case *kmsg.OffsetFetchRequest:
 		return edit(x, func(r *kmsg.OffsetFetchResponse) { startAtFirst(r) })
 	case *kmsg.SASLHandshakeRequest:

@@ -70,7 +70,7 @@ func open() (step.Server, error) {
 }
 
 func (s *server) Connect(gate step.Gate, addr *net.TCPAddr) step.Client {
-	return &client{server: s, gate: gate, addr: addr, fetched: map[string]int64{}, members: map[member]bool{}}
+	return &client{server: s, gate: gate, addr: addr, fetched: map[string]int64{}, members: map[member]bool{}, rebalancing: map[string]bool{}}
 }
 
 func (s *server) Close() error {

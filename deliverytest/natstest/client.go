@@ -6,10 +6,12 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 
 	natsd "github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
 )
@@ -37,6 +39,12 @@ type client struct {
 	held map[string]bool
 	// undelivered counts the messages that the test has sent to it past any stream, and that are on their way.
 	undelivered int
+	// connections counts those that it has made, and creators holds the number of the one that has first created each stream.
+	connections int
+	creators    map[string]int
+	// cut is the number of its connections at a restart, until a later one has subscribed again.
+	cut     int
+	hasLeft bool
 }
 
 type consumer struct{ stream, name string }
@@ -111,30 +119,54 @@ func (c *client) readers() (readers []reader, err error) {
 	return readers, nil
 }
 
-// send publishes m if the process has subscribed to its subject.
-func (c *client) send(m Message) (missing string, err error) {
-	if !natsd.IsValidPublishSubject(m.Subject) {
-		return "", fmt.Errorf("the Subject %q is not valid", m.Subject)
+// missing waits until the process has subscribed to a subject.
+func (c *client) missing(subject string) (string, error) {
+	if !natsd.IsValidPublishSubject(subject) {
+		return "", fmt.Errorf("the Subject %q is not valid", subject)
 	}
+	readers, err := c.readers()
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	switch {
+	case err != nil:
+	case c.cut > 0:
+		return "connect to NATS again", nil
+	case !slices.ContainsFunc(readers, func(r reader) bool { return r.takes(subject) }) && !c.listensTo(subject):
+		return "subscribe to " + subject, nil
+	}
+	return "", err
+}
+
+// send publishes m with the given body, if the process has subscribed to its subject.
+func (c *client) send(m Message, body string) (missing string, err error) {
 	readers, err := c.readers()
 	if err != nil {
 		return "", err
 	}
-	message := &nats.Msg{Subject: m.Subject, Header: nats.Header{}, Data: []byte(m.Body)}
+	message := &nats.Msg{Subject: m.Subject, Header: nats.Header{}, Data: []byte(body)}
 	for name, value := range m.Headers {
 		message.Header.Set(name, value)
 	}
-	if !slices.ContainsFunc(readers, func(r reader) bool { return r.takes(m.Subject) }) {
+	c.mu.Lock()
+	hasLeft := c.hasLeft // and may have deleted its consumer
+	c.mu.Unlock()
+	if !hasLeft && !slices.ContainsFunc(readers, func(r reader) bool { return r.takes(m.Subject) }) {
 		return c.sendDirectly(message)
 	}
 	c.hideID(message, readers)
 	stored, err := c.js.PublishMsg(context.Background(), message)
-	if err != nil {
+	if hasLeft && errors.Is(err, jetstream.ErrNoStreamResponse) {
+		return "keep the stream of " + m.Subject, nil
+	} else if err != nil {
 		return "", fmt.Errorf("publishing to %s: %w", m.Subject, err)
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.fed[m.Subject] = stored.Sequence
+	if !hasLeft { // a new consumer may never get it
+		c.fed[m.Subject] = stored.Sequence
+	} else {
+		c.fed[m.Subject] += 0
+	}
 	return "", nil
 }
 
@@ -189,4 +221,41 @@ func (c *client) Expire() {
 	}
 }
 
-func (c *client) Leave() { c.Expire() }
+func (c *client) Leave() {
+	c.Expire()
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.hasLeft = true
+}
+
+var _ step.Restarter = (*client)(nil)
+
+// Restart deletes each stream that the process has created in the memory of one server.
+func (c *client) Restart(own int) (lost string, err error) {
+	streams, err := c.streams()
+	for _, s := range streams {
+		c.mu.Lock()
+		isItsOwn := c.creators[s.Name] > own
+		c.mu.Unlock()
+		if isItsOwn && s.Config.Storage == natsd.MemoryStorage && !c.isReplicated(s.Name) && !strings.HasPrefix(s.Name, "KV_") {
+			lost, err = lost+", and forgets the stream "+s.Name, errors.Join(err, c.js.DeleteStream(context.Background(), s.Name))
+		}
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.cut = c.connections
+	if lost != "" {
+		clear(c.fed) // their sequence numbers begin anew
+	}
+	return lost, err
+}
+
+// limitOf returns the number of deliveries after which the server drops the message with the given subject for its acknowledgement, or 0.
+func (c *client) limitOf(subject string) int {
+	if _, r := parseReceipt(subject); r != nil {
+		if info, _ := c.describe(consumer{r[streamWord], r[consumerWord]}); info != nil { // Unsettled reports any error
+			return max(0, info.Config.MaxDeliver)
+		}
+	}
+	return 0
+}

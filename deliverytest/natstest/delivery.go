@@ -152,7 +152,7 @@ func (c *client) hideID(m *nats.Msg, readers []reader) {
 		m.Header.Del(jetstream.MsgIDHeader)
 		m.Header.Set(hiddenID, sent.id)
 	}
-	if i := slices.IndexFunc(readers, func(r reader) bool { return r.takes(m.Subject) }); isAgain {
+	if i := slices.IndexFunc(readers, func(r reader) bool { return r.takes(m.Subject) }); isAgain && i >= 0 {
 		c.skip(readers[i].Config.AckWait)
 	}
 }

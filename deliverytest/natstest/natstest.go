@@ -48,6 +48,10 @@ func Sender(p *deliverytest.Process) deliverytest.Handler[Message] {
 	host := step.HostOf(p)
 	c, _ := attach(p)
 	return func(ctx context.Context, m Message) error {
-		return host.Send(step.Delivery{Topic: m.Subject, Try: func() (string, error) { return c.send(m) }})
+		return host.Send(step.Delivery{
+			Topic: m.Subject, Body: m.Body,
+			Missing: func() (string, error) { return c.missing(m.Subject) },
+			Try:     func(body string) (string, error) { return c.send(m, body) },
+		})
 	}
 }

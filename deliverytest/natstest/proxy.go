@@ -27,6 +27,8 @@ type connection struct {
 	conn, upstream net.Conn
 	// toBuckets leads to the server with the buckets, if that is another.
 	toBuckets net.Conn
+	// number counts from 1 within its process, and pings counts those that it has sent.
+	number, pings int
 
 	awaitedMu sync.Mutex
 	// awaited holds the publishes that a stream has yet to answer, by the subject for that answer.
@@ -80,6 +82,10 @@ func (c *client) Serve(_ context.Context, conn net.Conn) {
 		return
 	}
 	x := &connection{client: c, conn: conn, upstream: upstream, awaited: map[string]step.After{}}
+	c.mu.Lock()
+	c.connections++
+	x.number = c.connections
+	c.mu.Unlock()
 	disconnect, err := x.connectToBuckets()
 	if err != nil {
 		upstream.Close()
@@ -132,6 +138,7 @@ func (x *connection) carryRequests() {
 		if x.mirror(o); o.verb == "PUB" && len(o.args) > 1 {
 			x.noteInbox(o.args[1])
 		}
+		x.follow(o)
 		switch {
 		case err != nil:
 			return
@@ -158,6 +165,25 @@ func (x *connection) carryRequests() {
 		if err != nil {
 			return
 		}
+	}
+}
+
+// follow records who creates a stream, and when a client is back after a restart.
+// One that connects again sends its subscriptions between two pings. A new one goes on to make requests.
+func (x *connection) follow(o operation) {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	if o.verb == "PING" {
+		x.pings++
+	}
+	if x.number > x.cut && (x.pings > 1 || o.verb == "PUB") {
+		x.cut = 0
+	}
+	if o.verb != "PUB" {
+		return
+	}
+	if name, ok := strings.CutPrefix(o.args[0], "$JS.API.STREAM.CREATE."); ok && x.creators[name] == 0 {
+		x.creators[name] = x.number
 	}
 }
 
@@ -206,6 +232,8 @@ func (x *connection) acknowledge(o operation) error {
 			json.Unmarshal([]byte(rest), &asked) // any other form counts as no wait
 			x.skip(asked.Delay)
 			o.raw = []byte("PUB " + strings.Join(o.args, " ") + " " + strconv.Itoa(len(delay)) + "\r\n" + delay + "\r\n")
+		} else if limit := x.limitOf(o.args[0]); limit > 0 {
+			x.gate.Requeued(limit)
 		}
 	case "+TERM":
 		if !step.Acknowledge(x.gate, "terminates the message", "") {

@@ -75,7 +75,7 @@ func open() (_ step.Server, err error) {
 func (s *server) Connect(gate step.Gate, _ *net.TCPAddr) step.Client {
 	return &client{
 		server: s, gate: gate, cluster: newCluster(s),
-		pulls: map[consumer]bool{}, pushes: map[consumer]string{}, subscriptions: map[subscription]string{}, held: map[string]bool{},
+		pulls: map[consumer]bool{}, pushes: map[consumer]string{}, subscriptions: map[subscription]string{}, held: map[string]bool{}, creators: map[string]int{},
 	}
 }
 

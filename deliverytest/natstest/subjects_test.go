@@ -17,6 +17,7 @@ func (r recorder) Before(s step.Step) (step.Verdict, step.After) {
 	r <- s.Message
 	return step.Pass, step.Unchanged
 }
+func (recorder) Requeued(int)  {}
 func (recorder) Note(string)   {}
 func (recorder) Refuse(string) {}
 
@@ -45,7 +46,7 @@ func TestSubjects(t *testing.T) {
 		t.Errorf("the message is %+v", m)
 	}
 	c := l.Client.(*client)
-	if missing := must(c.send(Message{Subject: "s.fed"})); missing != "" || !slices.Equal(c.Unfed(), []string{"plain.*", "s.unfed"}) {
+	if missing := must(c.send(Message{Subject: "s.fed"}, "")); missing != "" || !slices.Equal(c.Unfed(), []string{"plain.*", "s.unfed"}) {
 		t.Errorf("the unfed subjects are %q; %s", c.Unfed(), missing)
 	}
 }

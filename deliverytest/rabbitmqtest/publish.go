@@ -106,12 +106,12 @@ func (x *connection) publish(r request) error {
 func (x *connection) confirm(channel uint16, p *publish) *frame {
 	answer := p.answer
 	switch verdict := p.finish(); {
-	case verdict == step.Cut:
+	case verdict != step.Pass:
 		x.conn.Close()
 		return nil
 	case p.tag == 0:
 		return nil
-	case verdict == step.Fail, p.verdict == step.Fail:
+	case p.verdict == step.Fail:
 		answer = basicNack
 	}
 	f := call(answer).longLong(p.tag).octet(0).on(channel)

@@ -23,6 +23,8 @@ type queue struct {
 	// deadLetters is where it sends what is rejected or has expired, or nil. ttl is 0 if messages do not expire.
 	deadLetters *route
 	ttl         time.Duration
+	// limit is the number of deliveries after which a quorum queue may drop a message.
+	limit int
 }
 
 type route struct{ exchange, key string }
@@ -167,23 +169,37 @@ func (c *client) Unfed() (names []string) {
 	return slices.Compact(names)
 }
 
-// send publishes m if the process consumes, and a queue takes it.
-func (c *client) send(m Message) (missing string, err error) {
+func (c *client) missing() string {
 	if !c.IsSubscribed() {
-		return "consume from a queue", nil
+		return "consume from a queue"
 	}
+	return ""
+}
+
+var _ step.Restarter = (*client)(nil)
+
+// Restart leaves the queues alone, since those that are not durable mostly end with their consumers.
+func (c *client) Restart(int) (string, error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	clear(c.consumed)
+	return "", nil
+}
+
+// send publishes m with the given body, if a queue takes it.
+func (c *client) send(m Message, body string) (missing string, err error) {
 	exchange, err := c.exchange(m.Exchange)
 	if err != nil {
 		return "", err
 	}
 	message := amqp.Publishing{
-		DeliveryMode: amqp.Persistent, MessageId: m.ID, Headers: amqp.Table{}, Body: []byte(m.Body),
+		DeliveryMode: amqp.Persistent, MessageId: m.ID, Headers: amqp.Table{}, Body: []byte(body),
 		Type: m.Type, CorrelationId: m.CorrelationID, ReplyTo: m.ReplyTo, ContentType: m.ContentType,
 	}
 	for name, value := range m.Headers {
 		message.Headers[name] = value
 	}
-	if m.ContentType == "" && json.Valid(message.Body) {
+	if m.ContentType == "" && json.Valid([]byte(m.Body)) {
 		message.ContentType = "application/json"
 	}
 	expect := func(n int) {

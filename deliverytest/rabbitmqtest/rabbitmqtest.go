@@ -66,6 +66,10 @@ func Sender(p *deliverytest.Process) deliverytest.Handler[Message] {
 	host := step.HostOf(p)
 	c, _ := host.Attach(product)
 	return func(ctx context.Context, m Message) error {
-		return host.Send(step.Delivery{Topic: topicOf(m.Exchange, m.Key), Try: func() (string, error) { return c.(*client).send(m) }})
+		return host.Send(step.Delivery{
+			Topic: topicOf(m.Exchange, m.Key), Body: m.Body,
+			Missing: func() (string, error) { return c.(*client).missing(), nil },
+			Try:     func(body string) (string, error) { return c.(*client).send(m, body) },
+		})
 	}
 }

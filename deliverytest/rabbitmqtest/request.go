@@ -191,6 +191,11 @@ func (x *connection) declareQueue(r request) []frame {
 		}
 		q.isDurable, q.isNameless, q.isPrivate = bits&durable != 0, given == "", given == "" || bits&exclusive != 0
 		q.isQuorum = string(args.get("x-queue-type")) == "quorum"
+		if limit := args.get("x-delivery-limit"); q.isQuorum && limit == nil {
+			q.limit = 20 + 1 // the default since version 4
+		} else if q.isQuorum {
+			q.limit = int((&decoder{rest: limit}).number(len(limit))) + 1
+		}
 		ttl := args.get("x-message-ttl")
 		q.ttl = time.Duration((&decoder{rest: ttl}).number(len(ttl))) * time.Millisecond
 		if exchange := args.get(deadLetterExchange); exchange != nil {
@@ -224,18 +229,22 @@ func (x *connection) settle(r request, f frame) error {
 		return net.ErrClosed
 	}
 	x.mu.Lock()
-	ch := x.channel(r.channel)
+	ch, limit := x.channel(r.channel), 0
 	for t, name := range ch.unacked {
 		if t != tag && !(isMultiple && (t < tag || tag == 0)) {
 			continue
 		}
 		delete(ch.unacked, t)
 		x.unacked--
+		limit = max(limit, x.queues[name].limit)
 		if requeues || r.method != basicAck && x.queues[name].deadLetters != nil {
 			x.hasFailed = true
 			x.expect(1)
 		}
 	}
 	x.mu.Unlock()
+	if requeues && limit > 0 {
+		x.gate.Requeued(limit)
+	}
 	return x.request(f)
 }

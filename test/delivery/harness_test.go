@@ -38,7 +38,7 @@ type testCase struct {
 }
 
 func allCases() []testCase {
-	return slices.Concat(inboxCases(), orderCases(), relayCases(), resultCases(), compareCases(), acceptCases(), storedCases(), driverCases(), misuseCases(), httpCases())
+	return slices.Concat(inboxCases(), orderCases(), relayCases(), resultCases(), compareCases(), acceptCases(), storedCases(), driverCases(), misuseCases(), httpCases(), lateAnswerCases())
 }
 
 // TestMain has more cases run at once than there are processors, since those of programs mostly wait.
@@ -61,7 +61,7 @@ const caseVariable = "DELIVERY_CASE"
 
 func TestChild(t *testing.T) {
 	name := os.Getenv(caseVariable)
-	for _, c := range slices.Concat(allCases(), auxiliaryCases(), programCases(), serverCases(), closedCases(), timedCases(), []testCase{orphans, masked, noDatabase}) {
+	for _, c := range slices.Concat(allCases(), auxiliaryCases(), programCases(), serverCases(), closedCases(), operationCases(), timedCases(), []testCase{orphans, masked, noDatabase}) {
 		if c.name == name {
 			t.Cleanup(func() { checkGoroutines(t) })
 			c.test(t)

@@ -34,7 +34,7 @@ func TestChild(t *testing.T) {
 	s.ask(t)
 }
 
-var runResult = regexp.MustCompile(`--- (PASS|FAIL): TestChild/(?:message|request)`)
+var runResult = regexp.MustCompile(`--- (PASS|FAIL): TestChild/(?:message|request|backlog|relay)`)
 
 // showHarm checks that the first question about s fails with the harm h. It returns the numbers
 // of disturbed runs and of those that have failed. Without -count-wrong, it makes only the run of h.

@@ -4,13 +4,16 @@ import (
 	"bufio"
 	"os"
 	"os/exec"
+	"runtime"
+	"syscall"
 	"time"
 )
 
 // A Command is a running program, with the processes that it has started.
 type Command struct {
-	group *group
-	done  chan struct{}
+	process *os.Process
+	group   *group
+	done    chan struct{}
 }
 
 // Start starts cmd. It passes each line of the output to print, and then the result to exited.
@@ -27,7 +30,7 @@ func Start(cmd *exec.Cmd, print func(line string), exited func(*os.ProcessState)
 		from.Close()
 		return nil, err
 	}
-	c, printed := &Command{g, make(chan struct{})}, make(chan struct{})
+	c, printed := &Command{cmd.Process, g, make(chan struct{})}, make(chan struct{})
 	go func() {
 		defer close(printed)
 		for lines, isRest := bufio.NewReader(from), false; ; {
@@ -56,6 +59,12 @@ func Start(cmd *exec.Cmd, print func(line string), exited func(*os.ProcessState)
 
 // Kill ends c without warning. It does not wait.
 func (c *Command) Kill() { c.group.kill() }
+
+// CanSignal reports whether a command can be told to stop.
+const CanSignal = runtime.GOOS != "windows"
+
+// Terminate tells c to stop, as a deployment does. It does not wait.
+func (c *Command) Terminate() { c.process.Signal(syscall.SIGTERM) }
 
 // Wait returns when c has ended.
 func (c *Command) Wait() { <-c.done }

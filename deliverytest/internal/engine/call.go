@@ -139,6 +139,13 @@ func (r *run) await(c *call) error {
 		case <-r.over:
 			return r.err()
 		case <-ticker.C:
+			if isEnough := r.isEnough; isEnough != nil {
+				r.isEnough = nil // it may make calls of its own
+				if isEnough() {
+					return errEnough
+				}
+				r.isEnough = isEnough
+			}
 			if err := r.checkTime(c, 1); err != nil {
 				return err
 			}

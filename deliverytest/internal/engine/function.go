@@ -32,6 +32,9 @@ func (f function) workFor(p *Process, s step.Step) *work {
 			"If it belongs to a relay, do not run its loop, not even for a limited time, but pass one round to Process.Relay", result.Short(s.Text)))
 		return nil
 	}
+	if p.work != nil && p.work.IsRelay && s.Kind == step.Publish { // it may send only after a fault
+		f.relay.Steps = append(slices.Clip(f.relay.Steps), s)
+	}
 	return p.work // Start has none, and so gets no faults
 }
 
@@ -95,7 +98,9 @@ func (f function) finish(p *Process, w *work, err error) error {
 	default:
 		f.story.Event(p.name, "returns nil", "")
 	}
-	p.Phase = idle.Resting
+	if p.Phase = idle.Resting; p.isSevered { // it is up to main to connect to the broker again
+		p.end()
+	}
 	return err
 }
 
@@ -252,6 +257,7 @@ func (t *Test) makeFunctionReference() error {
 		return r.explain(cmp.Or(t.staleConnection(r), err))
 	}
 	r.locked(func() { t.first, t.isShared, t.ended = r, r.hasCrossed, time.Now() })
+	t.HasRelay = r.current.hasRelay()
 	t.isRelayIdle = r.current.hasRelay() && !r.hasRelayed // it may be one that works only after a fault
 	handlers, relays := t.Steps()
 	t.isUnacknowledged = slices.ContainsFunc(slices.Concat(handlers, relays), func(s step.Step) bool { return s.Risk == step.Unconfirmed })

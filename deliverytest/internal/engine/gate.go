@@ -48,6 +48,8 @@ func (g gate) Note(text string) {
 	})
 }
 
+func (g gate) Requeued(limit int) { g.run.locked(func() { g.run.fault.Requeued(limit) }) }
+
 // actor returns the process whose code has made a request through p.
 func (r *run) actor(p *Process) *Process {
 	if r.isShared && r.turn != nil && p.Phase != idle.Starting && p.Phase != idle.Ended {
@@ -80,6 +82,7 @@ func (r *run) publish(through *Process, s step.Step) (step.Verdict, step.After) 
 		r.mu.Lock()
 		defer r.mu.Unlock()
 		p.Answered(q, a, time.Now())
+		p.isSevered = p.isSevered || effect.After == step.Fail
 		if a.Outcome == step.Forwarded && p.work != nil {
 			p.work.Unrouted[m.Topic] = true
 		}
@@ -217,6 +220,9 @@ func (r *run) admitWork(p *Process, w *work, s step.Step) fault.Kind {
 		r.subject.hang(p, s)
 		r.story.Crashes(p.name, line)
 		p.end()
+	case effect.Then == fault.Terminate:
+		p.terminate()
+		fallthrough
 	case effect.Then == fault.Hang:
 		r.story.Step(p.name, s.Text, remark)
 		r.subject.hang(p, s)

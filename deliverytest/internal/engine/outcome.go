@@ -30,7 +30,11 @@ func (t *Test) play(trial *plan.Trial) *playing {
 		}
 	}
 	o := new(playing)
-	r, err := t.withRun(t.template, func(r *run) (err error) {
+	from := t.template
+	if trial.Play == plan.Greet { // the template has what the first start has stored
+		from = &template{rows: from.rows}
+	}
+	r, err := t.withRun(from, func(r *run) (err error) {
 		r.fault.Fault = trial.Fault
 		o.Want, err = plays[trial.Play](r, trial.Messages)
 		o.got, err = r.snapshotUnless(err)
@@ -43,7 +47,7 @@ func (t *Test) play(trial *plan.Trial) *playing {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	o.Story, o.hasSequel, o.hasRelayed, o.IsSwallowed, o.IsStranded = r.story, r.fault.HasSequel, r.hasRelayed, r.fault.IsSwallowed(), r.watch.IsStranded
-	if err == nil && r.fault.Kind != nil && !r.fault.IsHit() {
+	if err == nil && r.fault.Kind != nil && !r.fault.IsHit() && !r.fault.IsOptional {
 		o.Err = &judge.Problem{Kind: judge.Unreached, Text: r.fault.Missed()}
 	}
 	return o

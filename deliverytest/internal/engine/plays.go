@@ -22,6 +22,13 @@ var plays = [...]func(r *run, messages []int) ([]result.Result, error){
 	plan.RelayRace: (*run).raceRelays,
 	plan.Order:     (*run).reorder,
 	plan.ComeLate:  (*run).comeLate,
+
+	plan.Backlog:      (*run).backlog,
+	plan.Poison:       (*run).poison,
+	plan.RelayBacklog: (*run).relayBacklog,
+	plan.Reconnect:    (*run).reconnect,
+	plan.Greet:        (*run).greet,
+	plan.Regroup:      (*run).regroup,
 }
 
 // usual delivers the messages from one index up to another, and leaves their steps out of the story.

@@ -39,6 +39,9 @@ type Process struct {
 	// missing is what the run is waiting for it to do.
 	missing    string
 	hasStepped bool
+	// isSevered reports whether a publish has cost it its connection, and signalled is the time of its SIGTERM, if any.
+	isSevered bool
+	signalled time.Time
 
 	// Only a program has these. ports holds those on which its commands serve, and
 	// isHeld reports whether one of its routines has had to wait for a race to begin.
@@ -64,6 +67,9 @@ type work struct {
 	refusal error
 	// hasArrived reports whether the message has reached the broker, or the request the program.
 	hasArrived bool
+	// collected holds the messages of a backlog. While isCollecting is set, a Sender adds to them, and sends nothing.
+	collected    []step.Delivery
+	isCollecting bool
 	// chances counts those that it has had at rest.
 	chances int
 }
@@ -88,6 +94,14 @@ func (p *Process) end() {
 	}
 	p.cancel()
 	p.run.changed.Broadcast()
+}
+
+// terminate tells p to stop. The caller holds run.mu.
+func (p *Process) terminate() {
+	p.signalled = time.Now()
+	for _, c := range p.commands {
+		c.Terminate()
+	}
 }
 
 // sleep reports whether p is still alive after the given time.

@@ -20,6 +20,8 @@ type program struct {
 	isPreparing bool
 	// onlyRelays is set while it gets its chances after its rest, when it has no message in its hands. It is guarded likewise.
 	onlyRelays bool
+	// heldAtStart is the time for which statements have waited for a first request. It is guarded likewise.
+	heldAtStart time.Duration
 }
 
 // becomeProgram makes a program with the given habits the subject of r.
@@ -40,6 +42,12 @@ func (g *program) statement(p *Process, s step.Step) (q idle.Request, effect fau
 		g.story.Step(p.name, s.Text, effect.Remark)
 		p.Advances(time.Now())
 		return q, effect
+	}
+	if g.fault.Kind == fault.FirstStart && q.IsOfStart && len(p.ports) > 0 && !s.IsSchemaWork && !s.IsControl() {
+		g.awaitRequest(p, s)
+	}
+	if deadline := time.Now().Add(g.watch.Patience()); q.IsRoutine && g.watch.IsRelay(s.Shape) { // a handler may need its connection
+		g.sleepWhile(p, func() bool { return g.watch.HoldsRelay && time.Now().Before(deadline) })
 	}
 	// The relay of the second process in a race must not take the rows that the first is to be paused with.
 	for q.IsRoutine && p.IsStandby && p.Phase != idle.Working && p.Phase != idle.Ended {
@@ -279,6 +287,9 @@ func (g *program) checkTime(c *call, multiple time.Duration) error {
 	if !p.hasStepped && g.watch.Learner == nil { // it is known to start, and many start at once
 		limit += 2 * g.watch.Timeout
 	}
+	if g.fault.Kind == fault.Restart || g.fault.Kind == fault.Rebalance { // a client may notice only when its long poll ends
+		limit += g.watch.Timeout
+	}
 	if time.Since(c.began) <= limit || time.Since(g.watch.Progress) <= limit || g.isPreparing {
 		g.mu.Unlock()
 		return nil
@@ -287,7 +298,7 @@ func (g *program) checkTime(c *call, multiple time.Duration) error {
 		p = g.turn
 	}
 	what, w, isFirst, last := p.missing, p.work, g.watch.Learner != nil, ""
-	isStarting, isCircling := p.Phase == idle.Starting || w == nil, w != nil && w.Counts.Max() > g.fault.Refusals.Max()+2
+	isStarting, isCircling := (p.Phase == idle.Starting || w == nil) && !g.fault.HasStalled(), w != nil && w.Counts.Max() > g.fault.Refusals.Max()+2
 	if w != nil && len(w.Steps) > 0 {
 		last = ". The last that has happened is: " + g.story.LastLine()
 	}

@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/deliverylint/deliverylint/deliverytest/internal/command"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/idle"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/plan"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/result"
@@ -95,6 +96,8 @@ func (t *Test) makeProgramReference() (err error) {
 	}
 	first.locked(func() { t.habits, t.isUnacknowledged = first.watch.Clone(), t.AcksEarly })
 	second.locked(func() { t.habits.AckDelay = max(t.habits.AckDelay, second.watch.AckDelay) })
+	t.HasStart = t.habits.HasStart() && len(first.current.ports) > 0
+	t.HasBroker, t.HasRelay, t.LacksSignals = len(first.current.linksTo(isBroker)) > 0, t.habits.ReadsOutbox(), !command.CanSignal
 	t.share, err = shareFor(first.current)
 	return cmp.Or(err, t.checkReference(nil))
 }

@@ -191,7 +191,7 @@ func (p *Process) exited(state *os.ProcessState) {
 	defer r.mu.Unlock()
 	switch {
 	case p.Phase == idle.Ended: // the test has killed it
-	case r.fault.IsHit(): // as after log.Fatal; a supervisor would start it again
+	case r.fault.IsHit(), !p.signalled.IsZero(): // as after log.Fatal; a supervisor would start it again
 		r.story.Event(p.name, "exits with "+state.String(), "")
 		p.end()
 	case p.work == nil && r.story.HasPrinted("address already in use"):

@@ -142,7 +142,7 @@ func (r *run) awaitTurn(p *Process) bool {
 			time.Sleep(time.Millisecond)
 		}
 		r.mu.Lock()
-		if isBlocked && r.turn == p {
+		if isBlocked && (r.turn == p || p.Phase != idle.Working) { // the relay of a program at rest may hold the lock
 			return p.Phase != idle.Ended
 		}
 	}

@@ -43,11 +43,8 @@ func (t *Test) newTemplate() (*template, error) {
 		return nil, err
 	}
 	t.kept = append(t.kept, r) // its ports tell whether a later run uses a connection of Setup
-	if t.Setup != nil {
-		p, _ := r.newProcess() // a new run has no problem
-		if err := r.prepare("Setup", func() error { return t.Setup(p) }); err != nil {
-			return nil, err
-		}
+	if err := r.setUp(); err != nil {
+		return nil, err
 	}
 	if _, err := r.spawn(nil, false); err != nil { // Start may create tables too
 		return nil, r.explain(err)
@@ -59,6 +56,15 @@ func (t *Test) newTemplate() (*template, error) {
 		made.habits = r.watch.Lasting()
 	}
 	return made, cmp.Or(r.err(), err, r.eachStore(step.Store.Freeze))
+}
+
+// setUp runs Setup in a new run on empty servers.
+func (r *run) setUp() error {
+	if r.Setup == nil {
+		return nil
+	}
+	p, _ := r.newProcess() // a new run has no problem
+	return r.prepare("Setup", func() error { return r.Setup(p) })
 }
 
 // A reference is what an undisturbed run has done.

@@ -33,8 +33,15 @@ func (p *Process) awaitRest(quiet func() time.Duration) error {
 	return p.waitFor(func() (poll string, err error) {
 		r.mu.Lock()
 		event, isBusy, wasSettled := p.Events, p.IsBusy() || r.turn != p, p.Settled == p.Events
+		isStopping := !p.signalled.IsZero()
+		if isStopping && p.Phase != idle.Ended && time.Since(p.signalled) > r.watch.Patience() {
+			r.story.Event(p.name, "is killed, since it has not stopped", "")
+			p.end()
+		}
 		r.mu.Unlock()
-		if isBusy {
+		if isStopping {
+			return "stop", nil
+		} else if isBusy {
 			return "finish a step", nil
 		}
 		isBlocked := p.IsStandby && r.isBlocked(p)

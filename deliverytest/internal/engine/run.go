@@ -40,6 +40,8 @@ type run struct {
 	current *Process
 	parked  int
 	calls   []*call
+	// isEnough, if set, may end each wait for a call.
+	isEnough func() bool
 
 	mu      sync.Mutex
 	changed sync.Cond // the turn, or the phase of a process
@@ -153,6 +155,9 @@ func (r *run) giveUp(kind judge.ProblemKind, text string) error {
 
 func (r *run) giveUpLocked(kind judge.ProblemKind, text string) error {
 	if r.problem == nil {
+		if kind == judge.TimedOut && r.fault.HasStalled() {
+			kind = judge.Stalled
+		}
 		if refusal := r.refusal(); refusal != "" {
 			kind, text = judge.Misuse, text+".\nBefore that, "+refusal
 		}

@@ -105,14 +105,22 @@ func (p *Process) Send(d step.Delivery) error {
 	r := p.run
 	r.mu.Lock()
 	hasProgram := len(p.commands) > 0 && p.work != nil
-	if hasProgram {
+	isCollecting := hasProgram && p.work.isCollecting
+	if isCollecting {
+		p.work.collected = append(p.work.collected, d)
+	} else if hasProgram {
 		p.work.Delivery, p.work.hasArrived = &d, false
 	}
 	r.mu.Unlock()
 	if !hasProgram {
 		return r.giveUp(judge.Misuse, "a Sender needs a program that consumes its messages, and must be called as the Handler. To test a function, let the Handler call that")
 	}
-	err := p.waitFor(d.Try)
+	err := p.waitFor(func() (string, error) {
+		if missing, err := d.Missing(); missing != "" || err != nil || isCollecting {
+			return missing, err
+		}
+		return d.Try(d.Body)
+	})
 	r.locked(func() {
 		p.work.hasArrived = err == nil
 		p.Advances(time.Now())
@@ -261,6 +269,7 @@ func (r *run) allowance() *judge.Allowance {
 	return &judge.Allowance{
 		Fault: r.fault, Relay: r.relay, Reference: r.ref.results, Ignored: slices.Concat(r.Ignore, r.DeadLetters),
 		HasDeadLetter: r.parked > 0, HasAged: len(r.clock.Aged) > 0,
+		HasLostConfirmation: slices.ContainsFunc(r.processes, func(p *Process) bool { return p.isSevered }),
 	}
 }
 

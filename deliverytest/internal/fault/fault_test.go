@@ -10,7 +10,7 @@ import (
 )
 
 var (
-	insert = step.Step{Kind: step.Write, Server: "db", Name: "INSERT a"}
+	insert = step.Step{Kind: step.Write, Server: "db", Name: "INSERT a", CommitsItself: true}
 	update = step.Step{Kind: step.Write, Server: "db", Name: "UPDATE b"}
 	poll   = step.Step{Kind: step.Poll, Server: "db", Name: "poll SELECT outbox"}
 	ack    = step.Step{Kind: step.Ack, Name: step.Acknowledgement}
@@ -33,6 +33,7 @@ func TestTable(t *testing.T) {
 		"no confirmation": {unconfirmed},
 		"failure":         {insert, poll, publish, transient, unrouted, fetch, send},
 		"outage":          {insert, publish, transient, unrouted, fetch, send},
+		"late answer":     {insert, publish, transient, unrouted},
 		"rate limit":      {fetch, send},
 		"lost answer":     {reply},
 		"broker restart":  {transient},
@@ -51,8 +52,7 @@ func TestTable(t *testing.T) {
 }
 
 func TestMeet(t *testing.T) {
-	late := &Kind{Remark: "LATE", After: step.Fail}
-	words := map[string]string{"": "ok", "FAILS": "fails", "LATE": "late", Crash.Remark: "crash", NoConfirmation.Remark: "lost", Pause.Remark: "paused"}
+	words := map[string]string{"": "ok", "FAILS": "fails", "FAILS, and its session ends": "ends", LateAnswer.Remark: "late", Crash.Remark: "crash", NoConfirmation.Remark: "lost", Pause.Remark: "paused"}
 	for _, test := range []struct {
 		name  string
 		fault Fault
@@ -66,11 +66,12 @@ func TestMeet(t *testing.T) {
 		{"a pause", Fault{Kind: Pause, Step: "INSERT a"}, []step.Step{insert, update}, "paused ok"},
 		{"a retry", Fault{Kind: Failure, Step: "INSERT a"}, []step.Step{insert, insert, ack}, "fails ok ok injected sequel"},
 		{"an ignored error", Fault{Kind: Failure, Step: "INSERT a"}, []step.Step{insert, publish, ack}, "fails ok ok injected swallowed"},
-		{"an ignored answer", Fault{Kind: late, Step: "INSERT a"}, []step.Step{insert, ack}, "late ok injected swallowed"},
+		{"an ignored answer", Fault{Kind: LateAnswer, Step: "INSERT a"}, []step.Step{insert, ack}, "late ok injected swallowed"},
 		{"a loss is no error", Fault{Kind: NoConfirmation, Step: "publish u"}, []step.Step{unconfirmed, ack}, "lost ok injected"},
 		{"the error of a relay", Fault{Kind: Failure, Step: "publish t"}, []step.Step{poll, publish, ack}, "ok fails ok injected relay"},
-		{"an outage of one server", Fault{Kind: Outage, Step: "INSERT a"}, []step.Step{insert, publish, update}, "fails ok fails injected sequel down"},
-		{"the end of an outage", Fault{Kind: Outage, Step: "INSERT a"}, []step.Step{insert, update, insert, insert, insert}, "fails fails fails fails ok injected sequel"},
+		{"an outage of one server", Fault{Kind: Outage, Step: "INSERT a"}, []step.Step{insert, publish, update}, "ends ok fails injected sequel down"},
+		{"the end of an outage", Fault{Kind: Outage, Step: "INSERT a"}, []step.Step{insert, update, insert, insert, insert}, "ends fails fails fails ok injected sequel"},
+		{"a woken relay", Fault{Kind: Crash, Step: "publish t (2)", Waker: "publish t"}, []step.Step{publish, insert, publish}, "fails ok crash injected"},
 		{"an outage without answers", Fault{Kind: Outage, Step: "publish t"}, []step.Step{publish, unconfirmed}, "fails lost injected sequel down"},
 	} {
 		f, w := &State{Fault: test.fault, Attempts: 3}, step.NewWork(0, false)
@@ -96,6 +97,22 @@ func TestOutageStaysInItsWork(t *testing.T) {
 	}
 	if effect := f.Meet(step.NewWork(0, false), insert, start); effect.GivesError() || f.Backoff != 4*time.Second {
 		t.Errorf("a redelivery meets %+v, and the backoff is %v", effect, f.Backoff)
+	}
+}
+
+func TestOutageUsesUpDeliveries(t *testing.T) {
+	for _, test := range []struct {
+		pause       time.Duration
+		limit, want int
+	}{{time.Millisecond, 20, 22}, {time.Second, 20, 3}, {time.Millisecond, 0, 3}, {time.Millisecond, 1 << 30, 3}} {
+		f, w, now := &State{Fault: Fault{Kind: Outage, Step: "INSERT a"}, Attempts: 3}, step.NewWork(0, false), time.Unix(100, 0)
+		for effect := f.Meet(w, insert, now); effect.GivesError(); effect = f.Meet(w, insert, now) {
+			f.Requeued(test.limit)
+			now = now.Add(test.pause)
+		}
+		if got := f.Refusals.Max(); got != test.want {
+			t.Errorf("%+v: it lasts for %d attempts", test, got)
+		}
 	}
 }
 

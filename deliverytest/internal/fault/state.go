@@ -1,6 +1,7 @@
 package fault
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
@@ -14,6 +15,10 @@ type Fault struct {
 	Step    string
 	// IsOvertaken is set if the step hangs until the next message has been sent.
 	IsOvertaken bool
+	// IsOptional is set if the run may lack the step, since no undisturbed run has shown what a service does in its situation.
+	IsOptional bool
+	// Waker, if set, is an earlier step that fails once, so that a relay has work.
+	Waker string
 }
 
 // A Phase says how far a fault has got.
@@ -39,18 +44,31 @@ type State struct {
 	// Refusals counts the failures of each step, and Backoff is the longest time between two.
 	Refusals step.Counts
 	Backoff  time.Duration
+	// IsWoken reports whether the Waker has failed.
+	IsWoken bool
 
-	work           *step.Work
-	server         string
-	refused        time.Time
-	isAcknowledged bool
+	// shortest is the least time between two failures. limit is the number of deliveries
+	// after which a broker drops the message, and requeues how often it was sent back without a delay.
+	shortest        time.Duration
+	limit, requeues int
+
+	work                          *step.Work
+	server                        string
+	refused                       time.Time
+	isAcknowledged, isSessionLost bool
 }
 
 // Meet adds s to w, and returns what happens to it. That is the zero Kind for most steps.
 func (f *State) Meet(w *step.Work, s step.Step, now time.Time) (effect Kind) {
-	switch {
-	case f.hits(w, w.Add(s)):
-		f.server, effect = s.Server, *f.Kind
+	switch name := w.Add(s); {
+	case name == f.Waker && f.Awaits(w) && !f.IsWoken:
+		f.IsWoken = true
+		return *Failure
+	case f.hits(w, name):
+		// Only the first refusal ends a session. Drivers repeat a statement by themselves on a dead one, which would count as an attempt.
+		if f.server, effect = s.Server, *f.Kind; effect.Then == KeepFailing && s.IsStatement() {
+			effect.Before, effect.Remark, f.isSessionLost = step.Down, "FAILS, and its session ends", true
+		}
 	case f.IsInjected() && f.work == w && f.server == s.Server:
 		f.HasSequel = true
 		if f.IsDown() {
@@ -97,13 +115,36 @@ func (f *State) refuse(s step.Step, now time.Time) {
 	if isFirst {
 		f.Refusals = step.Counts{}
 	} else {
-		f.Backoff = max(f.Backoff, now.Sub(f.refused))
+		f.Backoff, f.shortest = max(f.Backoff, now.Sub(f.refused)), min(cmp.Or(f.shortest, time.Hour), max(1, now.Sub(f.refused)))
 	}
 	f.Refusals[s.Name]++
 	f.refused = now
-	if !isFirst && f.Refusals[s.Name] >= f.Attempts {
+	if !isFirst && f.Refusals[s.Name] >= f.Attempts && !f.usesUpDeliveries() {
 		f.Phase = Over
 	}
+}
+
+// briefOutage is the length of one that each service should outlast, and highestLimit the most deliveries that a run waits for.
+const briefOutage, highestLimit = 10 * time.Second, 100
+
+// usesUpDeliveries reports whether an outage must go on, since the service tries so fast that a brief one would reach the limit of its broker.
+func (f *State) usesUpDeliveries() bool {
+	return f.requeues > 0 && f.requeues <= f.limit && f.limit <= highestLimit && f.shortest*time.Duration(f.limit) < briefOutage
+}
+
+// Requeued is told that a message is to come again at once, and after how many deliveries its broker drops it.
+func (f *State) Requeued(limit int) {
+	if f.IsDown() {
+		f.limit, f.requeues = limit, f.requeues+1
+	}
+}
+
+// Strike begins a fault that has no step.
+func (f *State) Strike() { f.Phase = Active }
+
+// HasStalled reports whether a program that makes no progress now has shown a harm. In an outage it has, if it has never come back.
+func (f *State) HasStalled() bool {
+	return f.IsHit() && (f.Kind.MayStall || f.IsDown() && f.Refusals.Max() == 1 && f.isSessionLost)
 }
 
 // Awaits reports whether the step of f is still to come in w.
@@ -115,7 +156,7 @@ func (f *State) Awaits(w *step.Work) bool {
 func (f *State) IsHit() bool { return f.Phase != Pending }
 
 // IsInjected reports whether a step has failed or hung, or a process has crashed.
-func (f *State) IsInjected() bool { return f.IsHit() && !f.Kind.IsRace() }
+func (f *State) IsInjected() bool { return f.IsWoken || f.IsHit() && !f.Kind.IsRace() }
 
 // IsDown reports whether an outage is going on.
 func (f *State) IsDown() bool { return f.Phase == Active && f.Kind.Then == KeepFailing }

@@ -4,7 +4,7 @@ package fault
 import "github.com/deliverylint/deliverylint/deliverytest/internal/step"
 
 // Table lists the faults that each step gets if they fit it, in the order of their trials.
-var Table = []*Kind{Crash, NoConfirmation, Failure, Outage, RateLimit, LostAnswer, BrokerRestart, NoQueue}
+var Table = []*Kind{Crash, NoConfirmation, Failure, Outage, LateAnswer, RateLimit, LostAnswer, BrokerRestart, NoQueue}
 
 // The rows of [Table].
 var (
@@ -23,6 +23,10 @@ var (
 	Outage = &Kind{
 		Name: "outage", When: "%[2]s refuses each step from %[1]s on", Remark: "FAILS",
 		Fits: func(s step.Step) bool { return holdsWork(s) && canBeRefused(s) }, Before: step.Fail, Then: KeepFailing,
+	}
+	LateAnswer = &Kind{
+		Name: "late answer", When: "%[1]s takes effect, but its caller gets an error", Remark: "TAKES EFFECT, but its answer is lost",
+		Fits: takesEffect, After: step.Fail, MayStall: true,
 	}
 	RateLimit = &Kind{
 		Name: "rate limit", When: "%[1]s gets the status 429 once", Remark: "gets the status 429, TOO MANY REQUESTS",
@@ -47,7 +51,22 @@ var (
 	Pause = &Kind{Remark: "PAUSED before this", Then: Yield}
 	Hold  = &Kind{Before: step.Hold} // the other process has its turn between a write and its commit
 	Delay = &Kind{Remark: "HANGS", Then: Hang}
+	Slow  = &Kind{Remark: "is SLOW", Then: Hang}
 )
+
+// These have plays of their own. Only the first has a step.
+var (
+	Shutdown   = &Kind{Name: "shutdown", Remark: "HANGS for a while, and the process gets SIGTERM", Then: Terminate}
+	Restart    = &Kind{Name: "cut connection", Remark: "the connections are CUT", MayStall: true}
+	Rebalance  = &Kind{Name: "rebalance", Remark: "REBALANCE", MayStall: true}
+	FirstStart = &Kind{Name: "first start", Remark: "is SLOW, and the port is open"}
+	Unreadable = &Kind{Name: "unreadable message", MayStall: true}
+)
+
+// takesEffect is true for a step that cannot be rolled back, and that has an answer. HTTP has a step for that.
+func takesEffect(s step.Step) bool {
+	return s.Kind == step.Commit || s.Kind == step.Call || s.Kind == step.Publish && hasAnswer(s) || s.CommitsItself && s.Kind != step.Poll
+}
 
 // holdsWork is false for a poll, before which a relay has nothing in its hands.
 func holdsWork(s step.Step) bool { return s.Kind != step.Poll }
@@ -68,6 +87,8 @@ type Kind struct {
 	// Before is the verdict on the step, and After that on its answer.
 	Before, After step.Verdict
 	Then          Sequel
+	// MayStall is set if a program that then makes no progress has shown a harm, and not just left a doubt.
+	MayStall bool
 }
 
 // A Sequel is what else happens at the step of a fault.
@@ -78,6 +99,7 @@ const (
 	KeepFailing        // so do the later steps of the same work on the same server
 	Kill               // the step hangs for a while, and then the process ends
 	Hang               // the step hangs until the next message has come
+	Terminate          // the process is told to stop, and the step hangs for a while
 	Yield              // another process has its turn first
 )
 
@@ -86,5 +108,5 @@ func (k *Kind) IsRace() bool { return k == Pause || k == Hold }
 
 // GivesError reports whether the code under test gets an error that it could ignore.
 func (k *Kind) GivesError() bool {
-	return k != nil && (k.Before == step.Fail || k.Before == step.Throttle || k.After == step.Fail)
+	return k != nil && (k.Before == step.Fail || k.Before == step.Throttle || k.Before == step.Down || k.After == step.Fail)
 }

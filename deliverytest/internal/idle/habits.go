@@ -124,6 +124,9 @@ func (h *Habits) ReadsOutbox() bool { return h.has(usage.readsOutbox) }
 // MayRelay reports whether the program has a relay, perhaps one that has found nothing so far.
 func (h *Habits) MayRelay() bool { return h.has(usage.isRelay) || h.ReadsOutbox() }
 
+// HasStart reports whether the program makes a statement only as it starts.
+func (h *Habits) HasStart() bool { return h.has(func(u usage) bool { return u.role == atStart }) }
+
 // HasPoll reports whether a run waits for any loop.
 func (h *Habits) HasPoll() bool { return len(h.polls()) > 0 }
 

@@ -171,7 +171,7 @@ func TestQuiet(t *testing.T) {
 		{name: "after one, with the usual result", watch: Watch{IsUnacknowledged: true, Mode: Usual}, want: Reaction},
 	} {
 		w, now := &test.watch, time.Unix(1000, 0)
-		w.Habits, w.Fault, w.Timeout = &Habits{lag: test.lag}, &fault.State{Fault: fault.Fault{Kind: test.fault, Message: test.message}}, timeout
+		w.Habits, w.Fault, w.Timeout = &Habits{lag: test.lag}, &fault.State{Fault: fault.Fault{Kind: test.fault, Message: test.message, Step: "a"}}, timeout
 		p := w.NewTracker()
 		p.Work = step.NewWork(0, false)
 		if p.Acts(now); p.Rests(1, p.Quiet(), now.Add(test.want-1)) || !p.Rests(1, p.Quiet(), now.Add(test.want)) {

@@ -164,7 +164,9 @@ func (t *Tracker) HasClaim() bool {
 // AwaitedPoll returns what the loops of the process must do for it to be at rest, or "".
 // isBlocked reports whether it waits for a lock.
 func (t *Tracker) AwaitedPoll(isBlocked bool, now time.Time) string {
-	if t.HasClaim() {
+	if t.watch.HoldsRelay {
+		return ""
+	} else if t.HasClaim() {
 		return "end the transaction in which its relay has found work"
 	}
 	// A replica whose relay has a leader goes on asking for the lock, or waits for it.
@@ -205,7 +207,7 @@ func (t *Tracker) isThrough(shape string) bool {
 // Quiet returns how long a program must have been silent to be at rest.
 func (t *Tracker) Quiet() time.Duration {
 	switch w := t.watch; {
-	case w.Fault.Awaits(t.Work): // a run that ends before its fault shows nothing
+	case w.Fault.Awaits(t.Work) && w.Fault.Step != "" && !w.HoldsRelay: // a run that ends before its fault shows nothing
 		return w.Patience()
 	case w.IsUnacknowledged && w.Mode != Usual: // silence is the only sign that it is done
 		return w.Timeout/10 + 2*w.lag

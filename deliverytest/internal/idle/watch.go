@@ -55,6 +55,9 @@ type Watch struct {
 	// IsStranded reports whether a relay has met the fault, and has left a row unfinished.
 	IsStranded bool
 
+	// HoldsRelay is set while the polls of a relay are held back, so that its rows pile up.
+	HoldsRelay bool
+
 	// aged is the last work for which [Tracker.Hurry] has asked for time to pass.
 	aged *step.Work
 }
@@ -76,6 +79,8 @@ func (w *Watch) HangTime(s step.Step) time.Duration {
 	switch {
 	case w.Fault.Kind == fault.Delay: // the message that overtakes it must be stored
 		return Reaction
+	case w.Fault.Kind == fault.Slow, w.Fault.Kind == fault.Shutdown: // a program may take up its next message, or its signal, only in a loop
+		return ShortPeriod
 	case s.Kind == step.Ack: // nothing is left that could come too early
 		return 0
 	case s.Kind == step.Publish: // a program may also give up waiting, and take that for a success

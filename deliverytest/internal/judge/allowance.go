@@ -29,12 +29,15 @@ type Relay struct {
 // maySendTwice reports whether f can leave a right relay in doubt about what it has sent to a topic.
 func (r Relay) maySendTwice(f *fault.State, topic string) bool {
 	publishes := slices.ContainsFunc(r.Steps, step.Is(step.Publish))
+	sendsThere := slices.ContainsFunc(r.Steps, func(s step.Step) bool { return s.Message.Topic == topic })
 	switch {
-	case !f.IsHit(), r.WasAtRest:
+	case !f.IsHit() && !f.IsWoken, r.WasAtRest:
 		return false
-	case r.IsConcurrent && publishes && !slices.ContainsFunc(r.Steps, func(s step.Step) bool { return s.Message.Topic == topic }):
+	case r.IsConcurrent && publishes && !sendsThere:
 		return false
 	case f.IsInjected() && f.IsInRelay: // the fault may have come between a publish and its mark
+		return true
+	case f.Kind == fault.LateAnswer && sendsThere: // a handler has left to the relay what it took for unsent
 		return true
 	case !r.IsConcurrent:
 		return false
@@ -65,6 +68,8 @@ type Allowance struct {
 	Ignored   []string
 	// HasDeadLetter reports whether the service has kept a message as one, and HasAged whether stored times have passed.
 	HasDeadLetter, HasAged bool
+	// HasLostConfirmation reports whether a real broker has stored a message, and its client has not heard so.
+	HasLostConfirmation bool
 	// Inboxes lists the tables in which a message that is to change nothing may still be recorded.
 	Inboxes []string
 }
@@ -112,6 +117,10 @@ func (a *Allowance) excuse(d result.Difference) string {
 	switch column, _, _ := strings.Cut(d.Field, "."); {
 	case d.Kind == result.Copy && d.HasID && a.Relay.maySendTwice(&a.Fault, strings.TrimPrefix(d.Source, result.Topic)):
 		return "which a relay sends with the same ID"
+	case d.Kind == result.Copy && d.HasNamedID && a.HasLostConfirmation:
+		return "which a client sends again with the same ID"
+	case a.Fault.Kind == fault.Unreadable && (d.Kind == result.Extra || d.Kind == result.Copy):
+		return "which an unreadable message has left"
 	case d.Kind == result.Missing && a.Fault.IsInjected() && a.Fault.IsInRelay && a.HasDeadLetter:
 		return "for which the relay has kept a dead letter"
 	case d.Kind == result.Missing && a.HasAged && a.Relay.Uses(d.Source, "DELETE "):

@@ -20,10 +20,23 @@ type symptom struct {
 	harm
 	family string
 	runs   []*failure
+	checks []string
 }
 
 // A cause is a group of symptoms.
 type cause []*symptom
+
+// checkOf returns the check under which the named harm of f is reported: one that its trial repeats, if that shows the harm too.
+func (j *Judge) checkOf(f *failure, name string) string {
+	for _, check := range f.Also {
+		if slices.ContainsFunc(j.failed, func(other *failure) bool {
+			return other.Check == check && slices.ContainsFunc(other.harms, func(h harm) bool { return h.name == name })
+		}) {
+			return check
+		}
+	}
+	return f.Check
+}
 
 // familyOf returns the same name for the checks under which one bug does the same harm.
 func (j *Judge) familyOf(f *failure, h harm) string {
@@ -33,7 +46,7 @@ func (j *Judge) familyOf(f *failure, h harm) string {
 		})
 	}
 	// The loser of a race does its work again, and so shows what a redelivery does. Any other harm of a race is a bug of its own.
-	check, hasOwnHarm := f.Check, slices.ContainsFunc(f.harms, func(h harm) bool { return !isShownBy(checksOf[anyFault], h) })
+	check, hasOwnHarm := j.checkOf(f, h.name), slices.ContainsFunc(f.harms, func(h harm) bool { return !isShownBy(checksOf[anyFault], h) })
 	isOfAgain := h.Kind == result.Extra || h.Kind == result.Copy || isShownBy([]string{plan.DuplicateCheck}, h) || check != plan.RaceCheck && !hasOwnHarm
 	switch isRace := strings.HasSuffix(check, plan.RaceCheck); {
 	case h.isLastUse, h.name == earlyAck:
@@ -48,19 +61,12 @@ func (j *Judge) familyOf(f *failure, h harm) string {
 type nature struct{ isCopy, isLastUse, isDoubt, isOfAgain bool }
 
 func (s *symptom) nature() nature {
-	return nature{s.Kind == result.Copy, s.isLastUse, s.isDoubt(), slices.Contains(s.checks(), plan.DuplicateCheck)}
-}
-
-func (s *symptom) checks() (checks []string) {
-	for _, f := range s.runs {
-		checks = addNew(checks, f.Check)
-	}
-	return checks
+	return nature{s.Kind == result.Copy, s.isLastUse, s.isDoubt(), slices.Contains(s.checks, plan.DuplicateCheck)}
 }
 
 // class returns the narrowest names for the checks that show s.
 func (s *symptom) class() string {
-	checks := s.checks()
+	checks := s.checks
 	others := func(class string) []string {
 		return slices.DeleteFunc(slices.Clone(checks), func(check string) bool { return slices.Contains(checksOf[class], check) })
 	}
@@ -96,7 +102,7 @@ func (j *Judge) Causes() (reports []string) {
 			if i < 0 {
 				i, symptoms = len(symptoms), append(symptoms, &symptom{harm: h, family: family})
 			}
-			symptoms[i].runs = addNew(symptoms[i].runs, f)
+			symptoms[i].runs, symptoms[i].checks = addNew(symptoms[i].runs, f), addNew(symptoms[i].checks, j.checkOf(f, h.name))
 		}
 	}
 	for len(symptoms) > 0 {
@@ -124,7 +130,8 @@ func (j *Judge) report(c cause) string {
 		own := slices.DeleteFunc(slices.Clone(f.harms), func(h harm) bool {
 			return !slices.ContainsFunc(c, func(s *symptom) bool { return s.name == h.name && slices.Contains(s.runs, f) })
 		})
-		if runs += min(1, len(own)); len(own) > len(harms) {
+		isRepetition := !slices.ContainsFunc(own, func(h harm) bool { return j.checkOf(f, h.name) == f.Check })
+		if runs += min(1, len(own)); len(own) > len(harms) && (!isRepetition || shown == nil) {
 			shown, harms = f, own
 		}
 	}

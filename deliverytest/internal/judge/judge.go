@@ -27,7 +27,11 @@ type Judge struct {
 	// needed holds the acceptances that a trial has used, and excused what [Allowance] has let pass.
 	needed, excused []string
 	failed          []*failure
+	hidden          []hiddenHarm
 }
+
+// A hiddenHarm is one that a check has shown in a run which an acceptance names as a whole.
+type hiddenHarm struct{ what, check, harm string }
 
 // A failure is a run with harms that nothing accepts. pattern is the value of -run that repeats it.
 type failure struct {
@@ -53,21 +57,34 @@ func (j *Judge) Decide(t *plan.Trial, o *Outcome, pattern string) (v Verdict) {
 		return Verdict{IsMisuse: true, Failure: fmt.Sprintf("cannot tell what happens if %s: %v.\nWhat happened:\n%s", t.When, o.Err, o.Story.Located(j.Locate))}
 	}
 	j.excused = addNew(j.excused, o.Excuses...)
-	accepts := func(covers func(what string) bool) bool {
+	use := func(covers func(what string) bool) (Acceptance, bool) {
 		i := slices.IndexFunc(j.Accepted, func(a Acceptance) bool { return covers(a.What) })
-		if i >= 0 {
-			a := j.Accepted[i]
-			j.needed, v.Accepted = addNew(j.needed, a.What), addNew(v.Accepted, fmt.Sprintf("accepted %s: %s", a.What, a.Reason))
+		if i < 0 {
+			return Acceptance{}, false
 		}
-		return i >= 0
+		a := j.Accepted[i]
+		j.needed, v.Accepted = addNew(j.needed, a.What), addNew(v.Accepted, fmt.Sprintf("accepted %s: %s", a.What, a.Reason))
+		return a, true
 	}
 	left := slices.DeleteFunc(j.harmsOf(t, o), func(h harm) bool {
-		return accepts(func(what string) bool { return covers(what, t.Check, h) })
+		_, ok := use(func(what string) bool {
+			return covers(what, t.Check, h) || slices.ContainsFunc(t.Also, func(check string) bool {
+				return covers(what, check, h) || slices.Contains(j.hidden, hiddenHarm{what, check, h.name})
+			})
+		})
+		return ok
 	})
-	if len(left) > 0 && !accepts(func(what string) bool { return coversRun(what, t, o) }) {
-		j.failed = append(j.failed, &failure{t, o, left, pattern})
-		v.Failure = describe(t, left, 3)
+	if len(left) == 0 {
+		return v
 	}
+	if a, ok := use(func(what string) bool { return coversRun(what, t, o) }); ok {
+		for _, h := range left {
+			j.hidden = addNew(j.hidden, hiddenHarm{a.What, t.Check, h.name})
+		}
+		return v
+	}
+	j.failed = append(j.failed, &failure{t, o, left, pattern})
+	v.Failure = describe(t, left, 3)
 	return v
 }
 

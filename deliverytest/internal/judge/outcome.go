@@ -33,6 +33,7 @@ const (
 	Undeliverable  ProblemKind = "dead letter"
 	Panicked       ProblemKind = "panic"
 	Exited         ProblemKind = "exit"
+	Stalled        ProblemKind = "stall"
 	TimedOut       ProblemKind = "timeout"
 	Unreached      ProblemKind = "unreached step"
 )

@@ -59,6 +59,8 @@ func TestTrials(t *testing.T) {
 	const ack = step.Acknowledgement
 	fixedPort := program(1, nil, "UPDATE a", ack)
 	fixedPort.FixedPort = 8080
+	fallback, windows := function(1, []string{"publish t"}), program(2, &step.Delivery{}, "SELECT a", ack)
+	fallback.HasRelay, windows.HasBroker, windows.LacksSignals = true, true, true
 	for _, test := range []struct {
 		name     string
 		question Question
@@ -72,19 +74,21 @@ func TestTrials(t *testing.T) {
 			1/crash at BEGIN; 1/failure at BEGIN; 1/outage at BEGIN
 			1/crash at UPDATE a; 1/failure at UPDATE a; 1/outage at UPDATE a
 			1/crash at COMMIT; 1/failure at COMMIT; 1/outage at COMMIT
-			1/crash at acknowledgement`},
+			1/crash at acknowledgement; 1/late answer at COMMIT`},
 		{name: "two messages", question: Messages, ref: function(2, []string{"UPDATE a"}), want: `
 			1/duplicate; 1/late duplicate; 1/duplicate race within UPDATE a
 			2/duplicate; 2/duplicate race within UPDATE a
 			messages 1 and 2/race within UPDATE a; messages 2 and 1/race within UPDATE a
 			1/crash at UPDATE a; 1/failure at UPDATE a; 1/outage at UPDATE a; 1/crash at acknowledgement
-			2/crash at UPDATE a; 2/failure at UPDATE a; 2/outage at UPDATE a; 2/crash at acknowledgement`},
+			2/crash at UPDATE a; 2/failure at UPDATE a; 2/outage at UPDATE a; 2/crash at acknowledgement
+			1/late answer at UPDATE a; 2/late answer at UPDATE a`},
 		{name: "the risks of a publish", question: Requests, ref: function(1, []string{"publish unconfirmed", "publish transient", "publish foreign"}), want: `
 			request 1/crash at publish unconfirmed; request 1/no confirmation at publish unconfirmed
 			request 1/crash at publish transient; request 1/failure at publish transient
 			request 1/outage at publish transient; request 1/broker restart at publish transient
 			request 1/crash at publish foreign; request 1/failure at publish foreign
-			request 1/outage at publish foreign; request 1/no queue at publish foreign`},
+			request 1/outage at publish foreign; request 1/no queue at publish foreign
+			request 1/late answer at publish transient; request 1/late answer at publish foreign`},
 		{name: "a relay", question: Requests, ref: function(1, nil, "SELECT outbox", "publish unconfirmed"), want: `
 			request 1/crash at relay SELECT outbox; request 1/failure at relay SELECT outbox; request 1/outage at relay SELECT outbox
 			request 1/crash at relay publish unconfirmed; request 1/no confirmation at relay publish unconfirmed
@@ -95,20 +99,29 @@ func TestTrials(t *testing.T) {
 			messages 2 and 1/race at SELECT a (2); messages 2 and 1/race at SELECT a (4)`},
 		{name: "orders", question: AnyOrder, ref: function(3, nil), want: `
 			messages 2 1/order; messages 1 3 2/order; messages 3 1 2/order; messages 2 3 1/order; messages 3 2 1/order`},
-		{name: "a program has each fault once, and one key stays in order", question: Messages, ref: program(2, &step.Delivery{Log: "t", Key: "k"}, "SELECT a", "UPDATE a", ack), want: `
+		{name: "a program has each fault once, and one key stays in order", question: Messages, ref: program(2, &step.Delivery{Log: "t", Key: "k", Body: "{}"}, "SELECT a", "UPDATE a", ack), want: `
 			1/duplicate; 1/late duplicate; 1/duplicate race at UPDATE a; 1/duplicate race within UPDATE a; 2/duplicate
 			1/crash at SELECT a; 1/failure at SELECT a; 1/outage at SELECT a; 1/crash at UPDATE a; 1/failure at UPDATE a
-			1/crash at acknowledgement; 1/overtaking at SELECT a`, note: "message 2 is handled just as message 1 is, which gets the faults for both"},
+			1/crash at acknowledgement; 1/overtaking at SELECT a; backlog/unreadable message; 1/late answer at UPDATE a
+			backlog/backlog at SELECT a; backlog/failure at SELECT a; backlog/shutdown at SELECT a; 2/rebalance`, note: "message 2 is handled just as message 1 is, which gets the faults for both"},
 		{name: "the relay of a program", question: Requests, ref: program(2, nil, ack, "poll SELECT statistics", "poll SELECT outbox", "publish t", "acknowledgement of t"), want: `
 			request 1/failure at poll SELECT outbox
 			request 1/crash at publish t; request 1/failure at publish t; request 1/outage at publish t
-			request 1/crash at acknowledgement of t; request 1/overtaking at publish t; request 1/two relays at publish t`,
+			request 1/crash at acknowledgement of t; request 1/overtaking at publish t; request 1/two relays at publish t; request 1/late answer at publish t
+			relay's backlog/failure at publish t; relay's backlog/failure at publish t (2); relay's backlog/shutdown at publish t`,
 			note: "request 2 is handled just as request 1 is, which gets the faults for both"},
 		{name: "an early acknowledgement", question: Messages, ref: program(1, &step.Delivery{}, ack, "UPDATE a"), want: `
-			1/crash at UPDATE a; 1/failure at UPDATE a; 1/outage at UPDATE a; 1/crash at acknowledgement; 1/duplicate`,
+			1/crash at UPDATE a; 1/failure at UPDATE a; 1/outage at UPDATE a; 1/crash at acknowledgement; 1/duplicate; 1/late answer at UPDATE a`,
 			note: `the program acknowledges before its work, so that nothing shows when a replica is done. These races are left out: "duplicate race"`},
+		{name: "a relay that only a fault wakes", question: Requests, ref: fallback, want: `
+			request 1/crash at publish t; request 1/failure at publish t; request 1/outage at publish t
+			request 1 after a failure/crash at relay publish t; request 1 after a failure/failure at relay publish t; request 1/late answer at publish t`},
+		{name: "no signals", question: Messages, ref: windows, want: `
+			1/duplicate; 1/late duplicate; 2/duplicate; 1/crash at SELECT a; 1/failure at SELECT a; 1/outage at SELECT a; 1/crash at acknowledgement
+			1/overtaking at SELECT a; backlog/backlog at SELECT a; backlog/failure at SELECT a; 2/cut connection`,
+			note: "message 2 is handled just as message 1 is, which gets the faults for both; this system has no SIGTERM, so that no shutdown is tried"},
 		{name: "a fixed port", question: Messages, ref: fixedPort, want: `
-			1/duplicate; 1/crash at UPDATE a; 1/failure at UPDATE a; 1/outage at UPDATE a; 1/crash at acknowledgement`,
+			1/duplicate; 1/crash at UPDATE a; 1/failure at UPDATE a; 1/outage at UPDATE a; 1/crash at acknowledgement; 1/late answer at UPDATE a`,
 			note: `the program has the fixed port 8080, so that one process runs at a time. To avoid that, take its address from Process.Addr before Run. These races are left out: "duplicate race"`},
 	} {
 		var got, want []string

@@ -34,6 +34,12 @@ type Reference struct {
 	IsProgram bool
 	// AcksEarly reports whether a program has used the database or HTTP for a message after its last acknowledgement.
 	AcksEarly bool
+	// HasBroker reports whether a program has one, and LacksSignals whether its system cannot tell it to stop.
+	HasBroker, LacksSignals bool
+	// HasStart reports whether a program serves on a port, and makes statements as it starts.
+	HasStart bool
+	// HasRelay reports whether the service has one, even if that has done nothing.
+	HasRelay bool
 	// FixedPort is the port that only one process can have at a time, or 0.
 	FixedPort int
 }

@@ -14,9 +14,11 @@ import (
 type Trial struct {
 	// Check is its kind, such as "crash", which users store. Subject names its messages, and When is a clause that describes it.
 	Check, Subject, When string
-	Play                 Play
-	Messages             []int
-	Fault                fault.Fault
+	// Also names the checks whose harms it may show as well, in part by chance. What is accepted for those is for it, so it comes after them.
+	Also     []string
+	Play     Play
+	Messages []int
+	Fault    fault.Fault
 	// Swap, unless it is 0, is a message that may as well take effect before its predecessor.
 	Swap int
 	// Shorter, if set, is the failure at the step of this outage, which may show that both are the same.
@@ -29,14 +31,20 @@ type Trial struct {
 type Play int
 
 const (
-	Duplicate Play = iota // the first comes again after the second
-	Race                  // one process is paused with the first, and another gets the second
-	Redeliver             // the only one meets the fault, and comes until it is acknowledged
-	Request               // the only one meets the fault, and does not come again
-	Overtake              // the next one comes while the only one hangs
-	RelayRace             // two relays start on the rows of the only one
-	Order                 // they come in this order
-	ComeLate              // the first comes after all later ones up to the second
+	Duplicate    Play = iota // the first comes again after the second
+	Race                     // one process is paused with the first, and another gets the second
+	Redeliver                // the only one meets the fault, and comes until it is acknowledged
+	Request                  // the only one meets the fault, and does not come again
+	Overtake                 // the next one comes while the only one hangs
+	RelayRace                // two relays start on the rows of the only one
+	Order                    // they come in this order
+	ComeLate                 // the first comes after all later ones up to the second
+	Backlog                  // they wait in the broker while the program is down
+	Poison                   // likewise, and the first is made unreadable
+	RelayBacklog             // their rows wait for the relay
+	Reconnect                // the broker restarts before the only one
+	Regroup                  // the group rebalances before the only one
+	Greet                    // the only one comes as soon as a program that starts on a new database takes it
 )
 
 // The checks that other code asks for. RaceCheck is that of two different messages in two processes.
@@ -47,10 +55,10 @@ func (t *Trial) KeepsOrder() bool { return t.Swap == 0 && t.Play != Order && t.P
 
 // Label names the check and its step.
 func (t *Trial) Label() string {
-	switch t.Fault.Kind {
-	case nil:
+	switch {
+	case t.Fault.Step == "":
 		return t.Check
-	case fault.Hold:
+	case t.Fault.Kind == fault.Hold:
 		return t.Check + " within " + t.Fault.Step
 	}
 	return t.Check + " at " + t.Fault.Step
@@ -69,20 +77,24 @@ type planner struct {
 func Trials(q Question, ref *Reference) (trials []*Trial, notes []string) {
 	switch p := (planner{ref, q}); {
 	case q == Messages && ref.AcksEarly: // a crash shows the harm of that, and the others can only doubt
-		trials = slices.Concat(p.faults(), p.duplicates(), p.races(), p.relayRaces())
+		trials = slices.Concat(p.faults(), p.duplicates(), p.races(), p.relayRaces(), p.operations())
 	case q == Messages:
-		trials = slices.Concat(p.duplicates(), p.races(), p.faults(), p.relayRaces())
+		trials = slices.Concat(p.duplicates(), p.races(), p.faults(), p.relayRaces(), p.operations())
 	case q == Requests:
-		trials = slices.Concat(p.faults(), p.relayRaces())
+		trials = slices.Concat(p.faults(), p.relayRaces(), p.operations())
 	case q == AnyOrder:
 		trials = slices.Concat(p.orders(), p.races())
 	default:
 		trials = slices.Concat(p.latecomers(), p.races())
 	}
+	slices.SortStableFunc(trials, func(a, b *Trial) int { return min(1, len(a.Also)) - min(1, len(b.Also)) })
 	for i := range ref.Works {
 		if twin := ref.twinOf(i); twin < i && (q == Messages || q == Requests) {
 			notes = append(notes, fmt.Sprintf("%s is handled just as %s is, which gets the faults for both", q.NameOf(i), q.NameOf(twin)))
 		}
+	}
+	if ref.LacksSignals && (q == Messages || q == Requests) {
+		notes = append(notes, "this system has no SIGTERM, so that no shutdown is tried")
 	}
 	var leftOut []string
 	note := ""
@@ -186,6 +198,8 @@ func (p planner) faultsAt(i int, steps []step.Step) (trials []*Trial) {
 			switch {
 			case !kind.Fits(s), kind.Then == fault.KeepFailing && hasOutage[s.Server]:
 				continue
+			case kind == fault.LateAnswer && s.Kind == step.Publish && strings.HasPrefix(s.Name, "relay "):
+				continue // the next round of a function repeats it, as after a crash at the next step
 			case kind.Then == fault.KeepFailing && p.IsProgram:
 				t.IsLong, hasOutage[s.Server] = true, true
 			case kind.Then == fault.KeepFailing:
@@ -199,6 +213,9 @@ func (p planner) faultsAt(i int, steps []step.Step) (trials []*Trial) {
 
 func (p planner) faulty(i int, kind *fault.Kind, at, when string) *Trial {
 	t := &Trial{Check: kind.Name, Subject: p.NameOf(i), When: when, Play: Redeliver, Messages: []int{i}, Fault: fault.Fault{Kind: kind, Message: i, Step: at}}
+	if kind == fault.LateAnswer { // it is like a crash after its step, in a process that lives on without its connection
+		t.Also = []string{fault.Crash.Name, fault.Failure.Name, fault.Restart.Name}
+	}
 	if p.Question == Requests {
 		t.Play = Request
 	}

@@ -35,7 +35,7 @@ func URL(client step.Client, addr string) string {
 }
 
 func (x *proxy) Serve(_ context.Context, client net.Conn) {
-	s := &session{proxy: x, client: client, answersEnded: make(chan struct{})}
+	s := &session{proxy: x, client: client, socket: client, answersEnded: make(chan struct{})}
 	x.mu.Lock()
 	x.sessions[s] = true
 	x.mu.Unlock()

@@ -9,6 +9,7 @@ import (
 	"hash/crc32"
 	"io"
 	"net"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -27,12 +28,16 @@ import (
 // is to fail is replaced by a query that raises an error, so that the server itself aborts
 // the transaction. Closing the connection would not do, since database/sql then tries another.
 // One that is to be held before its commit is put into a transaction that the client does not see.
-// An answer that is to fail gets an error at its end, as that of a commit which a constraint refuses.
+// For an answer that is to be lost, and at the start of an outage, the connection is reset. Unlike its orderly end,
+// that makes no driver repeat the statement by itself.
 
 // A session is the connection of one client.
 type session struct {
 	proxy          *proxy
 	client, server net.Conn
+	// socket is client without any TLS. holdsState reports whether it has begun to listen, or has taken a lock for the session.
+	socket     net.Conn
+	holdsState atomic.Bool
 	// hasSpoken reports whether the client has sent anything, and isInTx whether the last answer has left a transaction open.
 	hasSpoken, isInTx atomic.Bool
 	// answersEnded is closed when the server has closed the connection.
@@ -222,6 +227,9 @@ func (s *session) send(request []byte, sql string) error {
 		return message('Q', first+"DO $$ BEGIN RAISE '"+text+"' USING ERRCODE = 'insufficient_resources'; END $$\x00")
 	}
 	code := codeOf(sql)
+	if lasting.MatchString(code) {
+		s.holdsState.Store(true)
+	}
 	if verb := changesOtherData(code, s.proxy.name); verb != "" {
 		return s.write(raise("", "deliverytest: "+verb+" is not allowed, since a test may change only the database that it is given"), s.housekeeping(), "")
 	} else if housekeeping.MatchString(code) {
@@ -237,6 +245,15 @@ func (s *session) send(request []byte, sql string) error {
 	switch {
 	case verdict == step.Cut:
 		return net.ErrClosed
+	case verdict == step.Down:
+		after(step.Answer{HasFailed: true})
+		s.proxy.has(func(other *session) bool {
+			if other == s || other.proxy == s.proxy && other.holdsState.Load() {
+				other.reset()
+			}
+			return false
+		})
+		return net.ErrClosed
 	case verdict == step.Hold:
 		return s.hold(request, after)
 	case verdict == step.Fail && commit.MatchString(code): // a commit that fails ends its transaction
@@ -245,6 +262,17 @@ func (s *session) send(request []byte, sql string) error {
 		request = raise("", step.InjectedFailure)
 	}
 	return s.write(request, after, "")
+}
+
+// lasting matches the statements whose effect ends with their session.
+var lasting = regexp.MustCompile(`(?i)^\s*LISTEN\b|\bpg_(?:try_)?advisory_lock`)
+
+// reset ends the connection as a broken network does.
+func (s *session) reset() {
+	if tcp, ok := s.socket.(*net.TCPConn); ok {
+		tcp.SetLinger(0)
+	}
+	s.socket.Close()
 }
 
 // housekeeping tells the gate of a request that is no statement.
@@ -332,11 +360,8 @@ func (s *session) carryAnswers(from *bufio.Reader) string {
 		case 'Z': // ReadyForQuery
 			s.isInTx.Store(m[5] != 'I')
 			isReady, answer.IsInTx = true, m[5] != 'I' && !isHidden
-			switch verdict := s.answered(answer); {
-			case verdict == step.Cut:
-				s.client.Close()
-			case verdict == step.Fail && !answer.HasFailed:
-				to.Write(message('E', "SERROR\x00VERROR\x00C53000\x00M"+step.InjectedFailure+"\x00\x00"))
+			if s.answered(answer) != step.Pass {
+				s.reset()
 			}
 			answer = step.Answer{}
 		}

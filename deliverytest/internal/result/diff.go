@@ -25,8 +25,8 @@ type Difference struct {
 	Source string
 	// For a changed field, Is and Should are its literals, if they differ.
 	Field, Is, Should string
-	// HasID reports whether a receiver could tell a copy from a new message.
-	HasID bool
+	// HasID reports whether a receiver could tell a copy from a new message, and HasNamedID whether by a field that is named like the ID of one.
+	HasID, HasNamedID bool
 	// Name identifies it without its values, such as "orders.status" or "extra orders".
 	Name string
 	// Text is a clause that describes it.
@@ -149,6 +149,7 @@ func diff(want, got Result, copies map[key][]bool) []Difference {
 			d := Difference{Kind: Copy, Source: e.Source, Text: describe(e, "", "gets a second copy of", "takes effect twice with")}
 			kind, name, _ := strings.Cut(e.Source, ":")
 			d.Name, d.HasID = "copies of "+name, copies[k][0] && kind+":" == Topic // only an idempotency key tells a host of a copy
+			d.HasNamedID = d.HasID && slices.ContainsFunc(sortedKeys(e.Row), messageID.MatchString)
 			list = append(list, d)
 			copies[k] = copies[k][1:]
 		} else {

@@ -270,6 +270,16 @@ func (r Result) Count(patterns []string) (n int) {
 	return n
 }
 
+// Unsent returns the messages and calls of want to which r has none with the same source.
+func (r Result) Unsent(want Result) (unsent Result) {
+	for _, e := range want {
+		if isSent(e.Source) && !r.Writes(e.Source, "") {
+			unsent = append(unsent, e)
+		}
+	}
+	return unsent
+}
+
 // HasMessages reports whether anything was published.
 func (r Result) HasMessages() bool {
 	return slices.ContainsFunc(r, func(e Entry) bool { return strings.HasPrefix(e.Source, Topic) })

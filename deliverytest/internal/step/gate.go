@@ -13,6 +13,7 @@ const (
 	Hold             // a write runs, and commits only once its After has returned
 	Lose             // the broker does not keep a publish, but reports success if it is asked
 	Misroute         // no queue takes a publish
+	Down             // as Fail, but a database ends the session, and those that hold anything
 	Throttle         // the client is told that it makes too many requests
 )
 
@@ -22,12 +23,14 @@ type Gate interface {
 	Before(s Step) (v Verdict, after After)
 	// Note is told of anything else that happens to a message, such as "requeues it".
 	Note(text string)
+	// Requeued is told that a message is to come again at once, and that its broker drops it after the given number of deliveries.
+	Requeued(limit int)
 	// Refuse is told of a request that the proxy cannot serve.
 	Refuse(why string)
 }
 
-// An After is told the answer to a step before the client is. It returns Pass, Fail or Cut.
-// The last two replace the answer, and leave the effect of the step as it is.
+// An After is told the answer to a step before the client is. It returns Pass, Fail or Cut. The last two leave
+// the effect of the step as it is. With Fail, the client misses the answer in the way that it would with the real server.
 type After func(Answer) Verdict
 
 // Unchanged is the After that lets each answer pass.

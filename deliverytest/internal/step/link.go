@@ -2,6 +2,7 @@ package step
 
 import (
 	"context"
+	"maps"
 	"net"
 	"sync"
 )
@@ -16,8 +17,14 @@ type Link struct {
 	serving   sync.WaitGroup
 
 	mu    sync.Mutex
-	open  map[net.Conn]bool // nil after Cut
+	open  map[net.Conn]served // nil after Cut
 	usage Usage
+}
+
+// A served is the state of a connection: how many have come before it, and a channel that is closed when the server has dealt with it.
+type served struct {
+	earlier int
+	done    chan struct{}
 }
 
 // A Usage counts the connections of a link: all that it has served, the most at once, and those that came after Cut.
@@ -30,7 +37,7 @@ func Listen(server Server, gate Gate) (*Link, error) {
 		return nil, err
 	}
 	ctx, cancel := context.WithCancel(context.Background())
-	l := &Link{listener: listener, cancel: cancel, accepting: make(chan struct{}), open: map[net.Conn]bool{}}
+	l := &Link{listener: listener, cancel: cancel, accepting: make(chan struct{}), open: map[net.Conn]served{}}
 	l.Client = server.Connect(gate, listener.Addr().(*net.TCPAddr))
 	go func() {
 		defer close(l.accepting)
@@ -49,11 +56,13 @@ func (l *Link) serve(ctx context.Context, conn net.Conn) {
 		conn.Close()
 		return
 	}
-	l.open[conn] = true
+	done := make(chan struct{})
+	l.open[conn] = served{l.usage.Total, done}
 	l.usage.Total, l.usage.Peak = l.usage.Total+1, max(l.usage.Peak, len(l.open))
 	l.serving.Add(1)
 	go func() {
 		defer l.serving.Done()
+		defer close(done)
 		l.Client.Serve(ctx, conn)
 		conn.Close()
 		l.mu.Lock()
@@ -81,6 +90,20 @@ func (l *Link) Cut() {
 	}
 	l.open = nil
 	l.cancel()
+}
+
+// Sever closes all connections but the first own ones, and returns when the server has dealt with that. It takes new ones.
+func (l *Link) Sever(own int) {
+	l.mu.Lock()
+	open := maps.Clone(l.open)
+	l.mu.Unlock()
+	maps.DeleteFunc(open, func(_ net.Conn, s served) bool { return s.earlier < own })
+	for conn := range open {
+		conn.Close()
+	}
+	for _, s := range open {
+		<-s.done
+	}
 }
 
 // Wait returns when the server has dealt with the connections that Cut has closed, and so has rolled back.

@@ -3,7 +3,10 @@ package step
 import (
 	"context"
 	"net"
+	"strings"
 	"time"
+	"unicode"
+	"unicode/utf8"
 )
 
 // A Product is a kind of server, such as Kafka. A run opens it when a process first asks for its address.
@@ -82,6 +85,18 @@ type Subscriber interface {
 	Unfed() []string
 }
 
+// A Restarter is a consumer that has more to do than to lose its connections when its broker restarts.
+type Restarter interface {
+	// Restart is called before they are cut. It drops what the broker has only in memory, and returns a clause about that, or "". The first own connections were those of the test.
+	Restart(own int) (lost string, err error)
+}
+
+// A Rebalancer is a consumer in a group.
+type Rebalancer interface {
+	// Rebalance tells the process to join again. It gets no message until it has.
+	Rebalance()
+}
+
 // A Session is one connection to a database. It must be comparable.
 type Session interface {
 	// IsBlocked reports whether it waits for a lock.
@@ -95,8 +110,22 @@ type Delivery struct {
 	// Log names the sequence that the message joins, if an acknowledgement also covers the earlier
 	// messages in it. Messages with the same Log and Key, unless that is empty, reach one consumer in order.
 	Log, Key string
-	// Try sends it, or says what the process must do first, as the end of "the program does not ...".
-	Try func() (missing string, err error)
+	Body     string
+	// Missing says what the process must do before it can be sent, as the end of "the program does not ...", or returns "".
+	Missing func() (string, error)
+	// Try sends it with the given body, unless it finds something else to be missing. The process may have ended.
+	Try func(body string) (missing string, err error)
+}
+
+// Unreadable returns a body that no decoder for that of d can read, or "" if d is plain text.
+func (d *Delivery) Unreadable() string {
+	switch {
+	case strings.HasPrefix(strings.TrimSpace(d.Body), "{"):
+		return `{"unreadable`
+	case !utf8.ValidString(d.Body), strings.ContainsFunc(d.Body, func(c rune) bool { return c < ' ' && !unicode.IsSpace(c) }):
+		return "\xff\xff\xff"
+	}
+	return ""
 }
 
 // A Host is a process under test.

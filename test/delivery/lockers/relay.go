@@ -77,6 +77,8 @@ func relayOne(publish publisher) error {
 	switch flaw {
 	case "reaper":
 		query = "UPDATE outbox SET taken = now() WHERE id = (SELECT id FROM outbox WHERE NOT sent AND taken IS NULL LIMIT 1 FOR UPDATE SKIP LOCKED) RETURNING id"
+	case "waits": // this keeps the order of events
+		query = strings.TrimSuffix(query, " SKIP LOCKED")
 	case "changing-poll":
 		query = "SELECT id AS " + randomWord() + " FROM outbox WHERE NOT sent LIMIT 1 FOR UPDATE"
 	}

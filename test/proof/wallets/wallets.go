@@ -4,6 +4,7 @@ package wallets
 
 import (
 	"context"
+	"crypto/rand"
 	_ "embed"
 	"errors"
 	"log"
@@ -83,7 +84,8 @@ func (Refund) Kind() string { return "refund" }
 
 // Remind asks for a reminder to be sent to the owner of a wallet.
 func (w Wallets) Remind(ctx context.Context, wallet string) error {
-	return w.Writer.WriteMessages(ctx, kafka.Message{Topic: "reminders", Key: []byte(wallet), Value: []byte(wallet)})
+	id := kafka.Header{Key: "message-id", Value: []byte(rand.Text())} // the writer repeats a message whose answer is lost
+	return w.Writer.WriteMessages(ctx, kafka.Message{Topic: "reminders", Key: []byte(wallet), Value: []byte(wallet), Headers: []kafka.Header{id}})
 }
 
 func (w Wallets) addCard(ctx context.Context, c Card) error {

@@ -79,4 +79,5 @@ func (g *gate) Before(s step.Step) (step.Verdict, step.After) {
 }
 
 func (g *gate) Note(string)   {}
+func (g *gate) Requeued(int)  {}
 func (g *gate) Refuse(string) {}

@@ -1,0 +1,231 @@
+package engine
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/command"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/fault"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/idle"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/judge"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/plan"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/result"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+)
+
+// This file has the plays with a backlog, with a first start, or with a broker that changes under an idle program.
+
+// queueUp lets messages wait in the broker while the program is down, as during a deployment. If isSpoiled is
+// set, the first is made unreadable. It returns their work, which the next process takes over.
+//
+// A process must have subscribed first, or the broker would not keep them. Its Sender only collects them.
+func (r *run) queueUp(messages []int, isSpoiled bool) (*work, error) {
+	p, err := r.live(nil)
+	if err != nil {
+		return nil, err
+	}
+	w := handling(0)
+	r.locked(func() { p.work, p.Work, w.isCollecting = w, w.Work, true })
+	err = r.prepare("the handler", func() error {
+		for _, i := range messages {
+			if err := p.handle(p.ctx, i); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+	if err == nil && r.fault.Kind == fault.Shutdown { // its way to stop may drop its subscription
+		r.locked(func() {
+			r.story.Event(p.name, "gets SIGTERM while it is idle", "")
+			p.terminate()
+		})
+		closesWithin(p.ctx.Done(), r.watch.Timeout/4)
+	}
+	if err == nil {
+		err = r.stop(p)
+	}
+	if err != nil {
+		return nil, err
+	}
+	for i, d := range w.collected {
+		if i == 0 && isSpoiled {
+			d.Body = d.Unreadable()
+		}
+		// What the broker has dropped with the process is missing from the result.
+		if _, err := d.Try(d.Body); err != nil {
+			return nil, r.giveUp(judge.Misuse, err.Error())
+		}
+		r.locked(func() { r.story.Event(judge.Nobody, "this waits in the broker: "+result.Short(d.Body), "") })
+	}
+	r.locked(func() { w.isGiven, w.hasArrived, w.Delivery = true, true, &w.collected[0] })
+	return w, nil
+}
+
+func (r *run) backlog(messages []int) ([]result.Result, error) {
+	want := r.ref.after(1)
+	w, err := r.queueUp(messages, false)
+	if err == nil {
+		_, err = r.subject.perform(w)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if isParked, err := r.conclude(0, want); err != nil || !isParked {
+		return want, err
+	}
+	if err := r.deliver(nil, 0, 1); err != nil { // which one is the dead letter is not known
+		return nil, err
+	}
+	return want, r.subject.settle(1, want)
+}
+
+// errEnough ends the wait for a program whose result is right, although it is not at rest.
+var errEnough = errors.New("the result is right")
+
+// poison ends once the good message has taken effect, since a program may go on trying the other.
+func (r *run) poison(messages []int) ([]result.Result, error) {
+	want := r.ref.after(0)
+	w, err := r.queueUp(messages, true)
+	if err != nil {
+		return nil, err
+	}
+	r.locked(r.fault.Strike)
+	r.isEnough = func() bool {
+		got, err := r.snapshot()
+		return err == nil && len(r.harms(want, got)) == 0
+	}
+	if _, err = r.subject.perform(w); err == nil {
+		err = r.subject.settle(0, want)
+	}
+	if r.isEnough = nil; errors.Is(err, errEnough) {
+		return want, nil
+	}
+	return want, err
+}
+
+// relayBacklog holds back the relay until the handler is done with the messages.
+func (r *run) relayBacklog(messages []int) ([]result.Result, error) {
+	r.locked(func() { r.watch.HoldsRelay, r.story.IsBrief = true, true })
+	var w *work
+	var want []result.Result
+	for _, i := range messages {
+		w, want = handling(i), r.ref.after(i)
+		refusal, err := r.subject.perform(w)
+		if err != nil {
+			return nil, err
+		} else if refusal != nil { // it may have waited for the connection of the relay
+			want = append(want, r.ref.results[i])
+			break
+		}
+	}
+	r.locked(func() { r.watch.HoldsRelay, r.story.IsBrief = false, false })
+	if r.ref.IsProgram {
+		if _, err := r.subject.perform(w); err != nil {
+			return nil, err
+		}
+	}
+	_, err := r.conclude(w.Message, want)
+	return want, err
+}
+
+// greet gives a server its first message as soon as the port is open, on a database that only Setup has filled.
+// That has other generated values than the reference, so the play only counts what is sent.
+func (r *run) greet(messages []int) ([]result.Result, error) {
+	if err := r.setUp(); err != nil {
+		return nil, err
+	}
+	r.locked(func() { r.watch.Mode = idle.Undisturbed })
+	refusal, err := r.subject.perform(handling(messages[0]))
+	got, err := r.snapshotUnless(err)
+	want := r.ref.results[messages[0]+1].Without(r.Ignores)
+	for err == nil && refusal == nil && len(got.Unsent(want)) > 0 && r.current.actsInTime() {
+		_, err = r.subject.perform(r.current.work)
+		got, err = r.snapshotUnless(err)
+	}
+	if err == nil {
+		r.stopAll()
+		got, err = r.snapshot()
+	}
+	if refusal != nil { // it may refuse until it is ready
+		return []result.Result{got}, err
+	}
+	return []result.Result{slices.Concat(got, got.Unsent(want))}, err
+}
+
+// awaitRequest holds back a statement of the start for a moment. If the port is open by then, it waits until a request is answered.
+// The caller holds r.mu.
+func (g *program) awaitRequest(p *Process, s step.Step) {
+	const moment, longest = 100 * time.Millisecond, 3 * idle.ShortPeriod // the request may need the statement
+	port, began := p.portFor[p.ports[0]], time.Now()
+	defer func() { g.heldAtStart += time.Since(began) }()
+	if g.heldAtStart > longest || !g.sleepUnlocked(p, moment) || !command.IsOpen(port) {
+		return
+	}
+	g.story.Step(p.name, s.Text, g.fault.Kind.Remark)
+	g.sleepWhile(p, func() bool {
+		return (p.work == nil || p.work.Counts[step.Acknowledgement] == 0) && g.heldAtStart+time.Since(began) < longest
+	})
+	p.Advances(time.Now())
+}
+
+// reconnect cuts the connections of an idle program to its brokers.
+func (r *run) reconnect(messages []int) ([]result.Result, error) {
+	return r.afterChange(messages[0], func(l *link) (string, error) {
+		defer l.Sever(l.own)
+		if c, ok := l.Client.(step.Restarter); ok {
+			lost, err := c.Restart(l.own)
+			return l.product.Name + " restarts" + lost, err
+		}
+		return l.product.Name + " restarts", nil
+	})
+}
+
+// regroup lets the group of an idle program rebalance.
+func (r *run) regroup(messages []int) ([]result.Result, error) {
+	return r.afterChange(messages[0], func(l *link) (string, error) {
+		if c, ok := l.Client.(step.Rebalancer); ok {
+			c.Rebalance()
+			return l.product.Name + " tells the group to rebalance", nil
+		}
+		return "", nil
+	})
+}
+
+// afterChange delivers the messages before i as usual, makes a change to each broker, and then delivers i. change returns a line for the story.
+func (r *run) afterChange(i int, change func(*link) (string, error)) ([]result.Result, error) {
+	if err := r.usual(0, i); err != nil {
+		return nil, err
+	}
+	r.locked(r.fault.Strike)
+	for _, l := range r.current.linksTo(isBroker) {
+		text, err := change(l)
+		if err != nil {
+			return nil, r.giveUp(judge.Misuse, fmt.Sprintf("disturbing %s: %v", l.product.Name, err))
+		} else if text != "" {
+			r.locked(func() { r.story.Event(judge.Nobody, text, r.fault.Kind.Remark) })
+		}
+	}
+	want := r.ref.after(i)
+	if r.ref.Works[i].Delivery != nil {
+		return want, r.deliver(want, i)
+	}
+	// A server may refuse requests until it has connected again, and its client then repeats them.
+	for deadline := time.Now().Add(2 * r.watch.Timeout); ; time.Sleep(idle.ShortPeriod) {
+		refusal, err := r.subject.perform(handling(i))
+		got, err := r.snapshotUnless(err)
+		switch none := r.ref.results[i : i+1]; {
+		case err != nil:
+			return nil, err
+		case refusal != nil && r.Question == plan.Requests && len(r.harms(none, got)) > 0:
+			want = slices.Concat(want, none)
+			fallthrough
+		case refusal == nil:
+			_, err = r.conclude(i, want)
+			return want, err
+		case time.Now().After(deadline):
+			return nil, r.giveUp(judge.Stalled, fmt.Sprintf("the program still refuses %s after %v: %v", r.Question.NameOf(i), 2*r.watch.Timeout, refusal))
+		}
+	}
+}

@@ -1,0 +1,109 @@
+package main
+
+import (
+	"context"
+	"io"
+	"log"
+	"net/http"
+	"os"
+	"time"
+
+	"github.com/lib/pq"
+	"github.com/twmb/franz-go/pkg/kgo"
+)
+
+// relay sends the outbox to Kafka, with one key. It also keeps a session that listens.
+func relay() {
+	client := must(kgo.NewClient(kgo.SeedBrokers(address), kgo.DefaultProduceTopic("sold"), kgo.ProducerLinger(0)))
+	listener := must(db.Conn(running))
+	must(listener.ExecContext(running, "LISTEN outbox"))
+	for ticks := time.Tick(300 * time.Millisecond); running.Err() == nil; <-ticks {
+		if variant == "needs-listener" && listener.PingContext(running) != nil {
+			continue
+		}
+		round(client)
+	}
+}
+
+func round(client *kgo.Client) error {
+	tx, err := db.Begin()
+	if err != nil {
+		return err
+	}
+	defer tx.Rollback()
+	rows, err := tx.Query(`SELECT id FROM outbox ORDER BY id FOR UPDATE`)
+	if err != nil {
+		return err
+	}
+	var all, sent []string
+	for id := ""; rows.Next(); all = append(all, id) {
+		check(rows.Scan(&id))
+	}
+	for _, id := range all {
+		err := client.ProduceSync(context.Background(), kgo.KeyStringRecord("till", `{"event_id": "`+id+`"}`)).FirstErr()
+		if err != nil && variant != "passes-failed" {
+			break
+		} else if err == nil {
+			sent = append(sent, id)
+		}
+		if running.Err() != nil && variant == "clears-on-stop" {
+			sent = all
+			break
+		}
+	}
+	if sent == nil {
+		return rows.Err()
+	} else if variant == "deletes-all" {
+		sent = all
+	}
+	if _, err := tx.Exec(`DELETE FROM outbox WHERE id = ANY($1)`, pq.Array(sent)); err != nil {
+		return err
+	}
+	return tx.Commit()
+}
+
+// serve stores a sale for each request, and follows them with a cursor. Its first start skips the older ones.
+func serve() {
+	client := must(kgo.NewClient(kgo.SeedBrokers(address), kgo.DefaultProduceTopic("sold"), kgo.ProducerLinger(0)))
+	placeCursor := func() {
+		must(db.Exec(`INSERT INTO cursors SELECT 1, coalesce(max(id), '') FROM sales ON CONFLICT DO NOTHING`))
+	}
+	if variant != "late-cursor" {
+		placeCursor()
+	}
+	go func() {
+		log.Fatal(http.ListenAndServe(os.Getenv("LISTEN"), http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			if store(must(io.ReadAll(r.Body))) != nil {
+				w.WriteHeader(http.StatusInternalServerError)
+			}
+		})))
+	}()
+	if variant == "late-cursor" {
+		placeCursor()
+	}
+	for range time.Tick(300 * time.Millisecond) {
+		var id string
+		if db.QueryRow(`SELECT sales.id FROM sales JOIN cursors ON sales.id > last ORDER BY 1 LIMIT 1`).Scan(&id) == nil &&
+			client.ProduceSync(context.Background(), kgo.StringRecord(id)).FirstErr() == nil {
+			db.Exec(`UPDATE cursors SET last = $1`, id)
+		}
+	}
+}
+
+// forward publishes the body of each request. Its client repeats a publish whose answer is lost.
+func forward() {
+	options := []kgo.Opt{kgo.SeedBrokers(address), kgo.DefaultProduceTopic("sold"), kgo.ProducerLinger(0)}
+	if variant != "right" {
+		options = append(options, kgo.DisableIdempotentWrite())
+	}
+	client := must(kgo.NewClient(options...))
+	log.Fatal(http.ListenAndServe(os.Getenv("LISTEN"), http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		record := kgo.SliceRecord(must(io.ReadAll(r.Body)))
+		if variant == "no-id" {
+			record.Value = []byte("sold")
+		}
+		if client.ProduceSync(r.Context(), record).FirstErr() != nil {
+			w.WriteHeader(http.StatusInternalServerError)
+		}
+	})))
+}
