@@ -59,7 +59,7 @@ func (c *client) missing(topic string) (string, error) {
 	case !reads:
 		return "read the topic " + topic, nil
 	case len(c.rebalancing) > 0:
-		return "join its group again", nil
+		return "join its group again to read the topic " + topic, nil
 	}
 	c.isFed[topic] = true
 	return "", nil
