@@ -74,6 +74,10 @@ func (p Package) patch(files map[string][]byte) error {
 		if err != nil {
 			return err
 		}
+		mayHave := func(method string) bool { return bytes.Contains(text, []byte(" "+path.Ext(method)[1:]+"(")) }
+		if !slices.ContainsFunc(missing, mayHave) { // the pattern takes far longer
+			continue
+		}
 		matches := declaration.FindAllSubmatchIndex(text, -1)
 		slices.Reverse(matches)
 		for _, m := range matches {
