@@ -46,8 +46,12 @@ func (t *Test) newTemplate() (*template, error) {
 	if err := r.setUp(); err != nil {
 		return nil, err
 	}
-	if _, err := r.spawn(nil, false); err != nil { // Start may create tables too
+	p, err := r.spawn(nil, false) // Start may create tables too
+	if err != nil {
 		return nil, r.explain(err)
+	}
+	if len(p.ports) > 0 { // a server may still store something after it has opened its port
+		p.sleep(2 * idle.Settling)
 	}
 	r.stopAll()
 	rows, err := r.rows()
@@ -201,7 +205,8 @@ func (t *Test) compareRuns(r *run, again reference, err error, hasSameSeed bool)
 		return nil
 	}
 	for i, want := range t.results {
-		if harms := r.diff(want, again.results[i]); len(harms) > 0 {
+		isStarting := i == 0 && t.IsProgram // only the runs that learn wait for the end of that
+		if harms := r.diff(want, again.results[i]); len(harms) > 0 && !isStarting {
 			var patterns []string
 			for _, d := range slices.Concat(harms, r.diff(t.Result(), again.results[len(t.Messages)])) {
 				patterns = append(patterns, strconv.Quote(d.Pattern()))
