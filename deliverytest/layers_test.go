@@ -76,7 +76,7 @@ func isAllowed(dir string, n ast.Node) bool {
 		case isInternal && isListed:
 			return slices.Contains(allowed, internal)
 		case isInternal:
-			return internal == "step" || internal == "result" || internal == "scratch"
+			return internal == "step" || internal == "result" || internal == "scratch" || internal == "command"
 		case imported == "testing":
 			return dir == "."
 		}

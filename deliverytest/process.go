@@ -11,7 +11,6 @@ import (
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/closed"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/engine"
-	"github.com/deliverylint/deliverylint/deliverytest/internal/postgres"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/source"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/web"
@@ -21,7 +20,7 @@ import (
 type Process struct {
 	handle
 	process  *engine.Process
-	database *step.Product
+	database *step.Database
 	sources  *source.Index
 	// hosts holds the product for each host that any process of the test serves.
 	hosts *sync.Map
@@ -30,9 +29,9 @@ type Process struct {
 // handle lets Process embed a handle without exporting a field.
 type handle = step.Handle
 
-// URL returns the address of the run's database, in the form
-// postgres://USER:PASSWORD@127.0.0.1:PORT/NAME?sslmode=disable. Only this process may use it.
-func (p *Process) URL() string { return postgres.URL(p.process.Attach(p.database)) }
+// URL returns the address of the run's database. Only this process may use it. For PostgreSQL,
+// it has the form postgres://USER:PASSWORD@127.0.0.1:PORT/NAME?sslmode=disable.
+func (p *Process) URL() string { return p.database.URL(p.process.Attach(&p.database.Product)) }
 
 // Cleanup registers a function to call when the process has ended, such as one that closes its pool.
 func (p *Process) Cleanup(f func()) { p.process.Cleanup(f) }
@@ -85,7 +84,7 @@ func (p *Process) Serve(host string, handler http.Handler) (url string) {
 		p.process.Refuse(fmt.Sprintf("Serve(%q) needs a host of the form HOST or HOST:PORT, and a handler", host))
 		return "http://127.0.0.1:0"
 	}
-	product, _ := p.hosts.LoadOrStore(address, web.NewProduct(address.String(), p.sources.IsInCode))
+	product, _ := p.hosts.LoadOrStore(address, web.NewProduct(address.String(), p.sources.IsWord))
 	client, addr := p.process.Attach(product.(*step.Product))
 	if client != nil {
 		web.Handle(p.process, client, handler)

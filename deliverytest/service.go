@@ -12,6 +12,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/judge"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/plan"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
 )
 
 // A Handler handles one message or request. It returns nil if the service would
@@ -25,8 +26,14 @@ import (
 // If the code under test is a program, the Handler only passes the message on; see [Process.Run].
 type Handler[M any] func(ctx context.Context, message M) error
 
+// A Database is a kind of SQL server, such as mysqltest.Database.
+type Database func() *step.Database
+
 // A Service says how to build the code under test, whose messages have the type M.
 type Service[M any] struct {
+	// Database is the server of Setup and [Process.URL]. The default is PostgreSQL.
+	Database Database
+
 	// Setup creates the schema, best with the service's own migrations, and the
 	// rows that each run starts from. db is open on url, and is closed afterwards.
 	// Setup runs once, and again when the result is recorded or differs from the file.

@@ -32,9 +32,12 @@ func (s Service[M]) test(t *testing.T, q plan.Question, messages []M) {
 	if err := errors.Join(err, s.validate(q, len(messages))); err != nil {
 		t.Fatal(err)
 	}
-	database := postgres.NewProduct()
+	if s.Database == nil {
+		s.Database = postgres.New
+	}
+	database := s.Database()
 	sources := source.NewIndex(packageDir)
-	spec := s.spec(q, messages, &database.Product, sources)
+	spec := s.spec(q, messages, database, sources)
 	spec.IsPartial, spec.MustPublish = selectsSubtests(t), hasRecordedMessages(file, spec.Ignores)
 	test := engine.New(spec)
 	defer func() {
@@ -91,10 +94,10 @@ func (s Service[M]) validate(q plan.Question, messages int) error {
 }
 
 // spec hides the type of the messages from the engine.
-func (s Service[M]) spec(q plan.Question, messages []M, database *step.Product, sources *source.Index) *engine.Spec {
+func (s Service[M]) spec(q plan.Question, messages []M, database *step.Database, sources *source.Index) *engine.Spec {
 	spec := &engine.Spec{
 		Question: q, Ignore: s.Ignore, DeadLetters: s.DeadLetters, Timeout: s.Timeout, Attempts: s.Attempts,
-		Database: database, Password: postgres.Password(), OnBuild: sources.AddProgram,
+		Database: &database.Product, Password: database.Password, OnBuild: sources.AddProgram, IsWord: sources.IsWord,
 	}
 	for _, m := range messages {
 		spec.Messages = append(spec.Messages, result.Describe(m))
@@ -111,12 +114,12 @@ func (s Service[M]) spec(q plan.Question, messages []M, database *step.Product, 
 		return spec
 	}
 	spec.Setup = func(p *engine.Process) error {
-		client, addr := p.Attach(database)
+		client, addr := p.Attach(&database.Product)
 		if client == nil { // the run has ended with the reason
 			return nil
 		}
-		url := postgres.URL(client, addr)
-		db, err := postgres.Connect(url)
+		url := database.URL(client, addr)
+		db, err := database.Connect(url)
 		if err != nil {
 			return err
 		}

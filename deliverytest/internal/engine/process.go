@@ -116,6 +116,9 @@ func (p *Process) Refuse(why string) {
 	})
 }
 
+// IsWord reports whether text is the same for each entity.
+func (p *Process) IsWord(text string) bool { return p.run.IsWord(text) }
+
 // Cleanup registers a function to call when p has ended.
 func (p *Process) Cleanup(f func()) { p.run.locked(func() { p.cleanups = append(p.cleanups, f) }) }
 

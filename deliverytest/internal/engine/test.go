@@ -33,6 +33,8 @@ type Spec struct {
 	Password string
 	// OnBuild is told the binary of each program, and the directory of its module if it was built.
 	OnBuild func(binary, root string)
+	// IsWord is that of [step.Host].
+	IsWord func(text string) bool
 	// MustPublish is set if an earlier execution of the test has published something.
 	MustPublish bool
 	// IsPartial is set if only some outcomes will be asked for, so that no trial is played ahead.

@@ -132,7 +132,7 @@ func paused(t Trial, steps []step.Step) (trials []*Trial) {
 		if hasBegun && s.Kind != step.Poll && s.Kind != step.Reply { // the next step follows that at once
 			add(fault.Pause, s)
 		}
-		if s.CommitsItself {
+		if s.CommitsItself && !s.IsAtomic {
 			add(fault.Hold, s)
 		}
 		hasBegun = hasBegun || s.Kind != step.Begin

@@ -12,7 +12,7 @@ func TestAgeOfIntegers(t *testing.T) {
 	if testing.Short() {
 		t.Skip("it needs a server")
 	}
-	product := NewProduct()
+	product := New()
 	opened, err := product.Open()
 	if err != nil {
 		t.Fatal(err)

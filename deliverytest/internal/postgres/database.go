@@ -63,7 +63,7 @@ func (d *database) Copy() (step.Store, error) {
 	return c, nil
 }
 
-// Close drops d in the background. [Product.Close] waits for that, and returns any error.
+// Close drops d in the background. [server.close] waits for that, and returns any error.
 func (d *database) Close() error {
 	d.db.Close()
 	s := d.server

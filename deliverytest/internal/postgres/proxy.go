@@ -22,8 +22,7 @@ func (d *database) Connect(gate step.Gate, _ *net.TCPAddr) step.Client {
 	return &proxy{database: d, gate: gate}
 }
 
-// URL returns the address of a database, given the results of [step.Host.Attach] for a [Product].
-func URL(client step.Client, addr string) string {
+func urlOf(client step.Client, addr string) string {
 	u := url.URL{Scheme: "postgres", Host: addr, RawQuery: "sslmode=disable"}
 	if x, ok := client.(*proxy); ok {
 		u.User, u.Path = x.server.url.User, "/"+x.name

@@ -12,10 +12,10 @@ func TestProxy(t *testing.T) {
 	if testing.Short() {
 		t.Skip("it needs a server")
 	}
-	product := NewProduct()
+	product := New()
 	err := steptest.TestProxy(&product.Product, steptest.Probe{
 		Write: func(c step.Client, addr string) error {
-			db, err := Connect(URL(c, addr))
+			db, err := connect(urlOf(c, addr))
 			if err != nil {
 				return err
 			}

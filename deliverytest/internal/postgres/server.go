@@ -33,46 +33,33 @@ const howToStart = `Install PostgreSQL, or start it with
 
 and set ` + Variable + `=postgres://postgres:test@127.0.0.1:5433/postgres`
 
-// A Product gives the runs of one test their databases. It looks for PostgreSQL only when the first is needed.
-type Product struct {
-	step.Product
-	opened atomic.Pointer[server]
-}
-
-// NewProduct returns a product that must be closed.
-func NewProduct() *Product {
-	p, openOnce := new(Product), sync.OnceValues(open)
+// New returns what gives the runs of one test their databases. It looks for PostgreSQL only when the first is needed.
+func New() *step.Database {
+	var opened atomic.Pointer[server]
+	openOnce := sync.OnceValues(open)
+	p := &step.Database{URL: urlOf, Connect: connect}
 	p.Name, p.Port, p.Open = "the database", 5432, func() (step.Server, error) {
 		s, err := openOnce()
 		if err != nil {
 			return nil, err
 		}
-		p.opened.Store(s)
+		opened.Store(s)
 		d, err := s.create("")
 		if err != nil {
 			return nil, err
 		}
 		return d, nil
 	}
+	p.Close = func() error {
+		if s := opened.Load(); s != nil {
+			return s.close()
+		}
+		return nil
+	}
+	if s, err := parse(os.Getenv(Variable)); err == nil {
+		p.Password, _ = s.url.User.Password()
+	}
 	return p
-}
-
-// Password returns that of the server which the tests use, or "".
-func Password() string {
-	s, err := parse(os.Getenv(Variable))
-	if err != nil {
-		return ""
-	}
-	password, _ := s.url.User.Password()
-	return password
-}
-
-// Close waits until the databases that were closed are gone.
-func (p *Product) Close() error {
-	if s := p.opened.Load(); s != nil {
-		return s.close()
-	}
-	return nil
 }
 
 // A server is one test's connection to PostgreSQL.
@@ -172,11 +159,10 @@ func (s *server) connect(database string) (*sql.DB, error) {
 	if s.searchPath != "" {
 		u.RawQuery += "&search_path=" + url.QueryEscape(s.searchPath)
 	}
-	return Connect(u.String())
+	return connect(u.String())
 }
 
-// Connect returns a pool for a URL.
-func Connect(url string) (*sql.DB, error) {
+func connect(url string) (*sql.DB, error) {
 	connector, err := pq.NewConnector(url)
 	if err != nil {
 		return nil, err

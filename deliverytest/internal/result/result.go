@@ -101,6 +101,9 @@ const (
 	encodingField = "(encoding)"
 )
 
+// ExpiresField is true in a row that its store removes by itself after a while. Any other row lacks it.
+const ExpiresField = "(expires)"
+
 // Envelope returns the row for a message on a broker.
 func Envelope(key, id string, headers map[string]string, body []byte) Row {
 	row := protobufFields(body)

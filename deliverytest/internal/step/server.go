@@ -2,6 +2,7 @@ package step
 
 import (
 	"context"
+	"database/sql"
 	"net"
 	"strings"
 	"time"
@@ -16,6 +17,19 @@ type Product struct {
 	Port  int
 	IsWeb bool
 	Open  func() (Server, error)
+}
+
+// A Database is the product for the SQL server of one test. Setup and Process.URL use it.
+type Database struct {
+	Product
+	// URL returns what the drivers of the server take, given the results of [Host.Attach].
+	URL func(client Client, addr string) string
+	// Connect returns the pool that Setup gets for such a URL.
+	Connect func(url string) (*sql.DB, error)
+	// Password is that of a server which the user has named, or "".
+	Password string
+	// Close waits until the stores that were closed are gone.
+	Close func() error
 }
 
 // A Server is empty at first, and nothing but its run uses it. It may also be a [Store], a [Parker] or a [Diagnoser].
@@ -97,6 +111,12 @@ type Rebalancer interface {
 	Rebalance()
 }
 
+// A Locker is the client of a store whose locks expire, and can be released by anyone.
+type Locker interface {
+	// Release removes each lock that the process holds under the given [Step.Lock].
+	Release(lock string) error
+}
+
 // A Session is one connection to a database. It must be comparable.
 type Session interface {
 	// IsBlocked reports whether it waits for a lock.
@@ -138,6 +158,8 @@ type Host interface {
 	// State returns the value with the given name, which all processes of the run share. The first call creates it.
 	// What read returns is a part of the result, unless that function is nil.
 	State(name string, create func() (value any, read func() (any, error))) any
+	// IsWord reports whether a part of a path or a key is the same for each entity, and in each run.
+	IsWord(text string) bool
 	// Refuse ends the run, since the test is at fault.
 	Refuse(why string)
 }

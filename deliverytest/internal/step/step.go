@@ -46,6 +46,11 @@ type Step struct {
 	// CommitsItself reports whether it may write, and is in no transaction. IsBesideTx reports whether it is
 	// outside a transaction that its process has open, and IsSchemaWork whether it may be a part of a migration.
 	CommitsItself, IsBesideTx, IsSchemaWork bool
+	// IsAtomic reports whether nothing can come between its start and its commit, so that it cannot be held.
+	IsAtomic bool
+	// Lock names a lock with an expiry that it tries to take, or with Unlocks removes whoever holds it. Its client is a [Locker].
+	Lock    string
+	Unlocks bool
 
 	// Message is what a publish sends. An Ack has a Topic if its message is known to come from the service itself.
 	// For HTTP, its Topic names the request, its Headers hold parts of the URL, and its Key is the resource that it replaces.

@@ -23,10 +23,7 @@ import (
 // This file describes a request as a step.
 
 var (
-	// word matches a part of a URL that is the same for each entity, and is no secret: users, payment_intents, sendMessage or v1.
-	word    = regexp.MustCompile(`^(?:[-_.:$]?(?:[A-Z]?[a-z]{2,16}|[A-Z]{2,5}\b|v\d\d?(?:\.\d|(?:alpha|beta)\d?)?\b|oauth2))+$`)
-	hexWord = regexp.MustCompile(`^[a-f]{6,}$`)
-	number  = regexp.MustCompile(`^-?\d{1,10}(?:\.\d+)?$`)
+	number = regexp.MustCompile(`^-?\d{1,10}(?:\.\d+)?$`)
 	// keyName matches the headers and fields by which providers know a repeated request.
 	keyName = regexp.MustCompile(`(?i)^(?:(?:x-|i-twilio-)?idempoten(?:cy|ce|t)[-_]?(?:key|token|id)|paypal-request-id|repeatability-request-id|(?:webhook|svix)-id)$`)
 	// volatileName matches those of the secrets that a client renews.
@@ -40,14 +37,8 @@ var (
 // A host describes the requests to one.
 type host struct {
 	name string
-	// isInCode reports whether a text occurs in the code under test.
-	isInCode func(string) bool
-}
-
-// isWord reports whether text is the same for each entity. A random ID can have the shape of a long word, but is in no code.
-func (h host) isWord(text string) bool {
-	const short = 6
-	return word.MatchString(text) && !hexWord.MatchString(text) && (len(text) <= short || h.isInCode(text))
+	// isWord is that of [step.Host].
+	isWord func(string) bool
 }
 
 // describe returns the step for a request, and its idempotency key, if it has one.

@@ -10,12 +10,15 @@ import (
 	"testing"
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/result"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/source"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
 )
 
 // TestDescribe shows each request as it is compared, and after that what may be secret in it.
 func TestDescribe(t *testing.T) {
 	const form, id = "Content-Type: application/x-www-form-urlencoded", "0b9e1c52-7a41-4c8e-9d3f-5b6a7c8d9e0f"
+	words := source.NewIndex(".")
+	isWord := func(text string) bool { return text != "vlnaunotzjdr" && words.IsWord(text) } // this file puts it into the binary
 	for _, c := range []struct{ line, header, body, want string }{
 		{"GET /v1/payment_intents/pi_123", "", "", "reads GET h/v1/payment_intents/ID; pi_123"},
 		{"POST /2010-04-01/Accounts/AC12/Messages.json", "", "", `POST h/ID/Accounts/ID/Messages.json {"(path).1": "2010-04-01", "(path).3": "AC12"}; 2010-04-01 AC12`},
@@ -42,7 +45,7 @@ func TestDescribe(t *testing.T) {
 			t.Fatal(err)
 		}
 		body, _ := io.ReadAll(r.Body)
-		s, key := host{"h", func(text string) bool { return text != "vlnaunotzjdr" }}.describe(r, body)
+		s, key := host{"h", isWord}.describe(r, body)
 		request := result.Request{Name: s.Name, Row: result.RequestRow(s.Message.Headers, s.Message.Body), Volatile: s.Volatile}
 		entries := result.Calls([]result.Request{request}, []string{"o-1 for ann@shop.test"}, map[string][]string{"orders": {`{"id":"` + id + `","error":"POST ?k=s3cr3t"}`}})
 		got := []string{s.Name, entries[0].Row.String()}

@@ -21,9 +21,9 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
 )
 
-// NewProduct returns the product for a host, in the form HOST or HOST:PORT. isInCode reports whether a text occurs in the code under test.
-func NewProduct(name string, isInCode func(string) bool) *step.Product {
-	return &step.Product{Name: name, IsWeb: true, Open: func() (step.Server, error) { return host{name, isInCode}, nil }}
+// NewProduct returns the product for a host, in the form HOST or HOST:PORT. isWord is that of [step.Host].
+func NewProduct(name string, isWord func(string) bool) *step.Product {
+	return &step.Product{Name: name, IsWeb: true, Open: func() (step.Server, error) { return host{name, isWord}, nil }}
 }
 
 // Handle gives the requests of a process to h. client is the result of [step.Host.Attach] for a product of this package.
