@@ -146,6 +146,9 @@ func (r *run) await(c *call) error {
 				}
 				r.isEnough = isEnough
 			}
+			if err := r.hurryCall(); err != nil {
+				return r.giveUp(judge.Misuse, err.Error())
+			}
 			if err := r.checkTime(c, 1); err != nil {
 				return err
 			}

@@ -229,6 +229,9 @@ func (r *run) admitWork(p *Process, w *work, s step.Step) fault.Kind {
 		remark = ""
 	case effect.Then == fault.Yield:
 		r.story.Step(p.name, s.Text, remark)
+		if lock := r.fault.Lock; lock != "" {
+			r.takeLock(p, lock)
+		}
 		r.giveTurn(r.rivalOf(p))
 		if remark = ""; p.HasClaim() { // the relay may give up its transaction while it waits for its turn
 			defer func() { r.relay.HasLapsed = !p.HasClaim() }()

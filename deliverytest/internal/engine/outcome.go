@@ -82,7 +82,7 @@ func (t *Test) Outcome(trial *plan.Trial) (*judge.Outcome, error) {
 	switch first := trial.Messages[0]; {
 	case len(o.Differences) == 0 && trial.KeepsOrder():
 		o.Differences = t.reordered(trial, o)
-	case len(o.Differences) > 0 && t.Question == plan.Messages && trial.Check == plan.RaceCheck && first == trial.Swap && t.isReply(first):
+	case len(o.Differences) > 0 && t.Question == plan.Messages && trial.Play == plan.Race && first > 0 && first == trial.Swap && t.isReply(first):
 		o.Differences, o.Excuses = nil, []string{"a race in which " + t.Question.NameOf(first) + " comes first, since it answers what its predecessor sends"}
 	}
 	return &o.Outcome, nil

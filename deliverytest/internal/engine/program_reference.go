@@ -161,7 +161,7 @@ func (g *program) handleOnce(w *work, before result.Result) (result.Result, erro
 			return nil, fmt.Errorf("the broker moves %s to a queue for dead letters. Send one that the program can handle", name)
 		case g.outdated.Load() != nil, isLearning && g.goesOnWithin(g.suspicion(w, before, now)):
 			return nil, errOutdated
-		case slices.ContainsFunc(p.linksTo(isUnused), isStore):
+		case slices.ContainsFunc(p.linksTo(isUnused), func(l *link) bool { return l.product == g.Database }):
 			return nil, errors.New("the program has had a message, but has not connected to Process.URL. It may be using another database. " + checkEnv)
 		case isLearning, len(now) >= len(g.ref.results[w.Message+1]), !p.actsInTime():
 			return now, nil

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"slices"
 	"time"
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/fault"
@@ -21,7 +22,7 @@ import (
 // These cases do not depend on how long something takes. A statement that has waited for a lock resumes
 // during the other's turn, so each step first waits until that one is done or waits again.
 //
-// A program may also wait in a way that nothing shows, as for a lock in Redis. So the
+// A program may also wait in a way that nothing shows, as for a lock on a server in its Routes. So the
 // second one loses its turn if it has got its message, and is then silent for long.
 
 // repetitions is the number of times that a process may make one step in a turn.
@@ -107,6 +108,23 @@ func (r *run) isBlocked(p *Process) bool {
 func (r *run) giveTurn(p *Process) {
 	r.turn = p
 	r.changed.Broadcast()
+}
+
+// takeLock removes a lock that p holds. It releases r.mu meanwhile.
+func (r *run) takeLock(p *Process, lock string) {
+	links := p.links
+	if r.isShared { // it may have taken that through its rival's client
+		links = slices.Concat(links, r.rivalOf(p).links)
+	}
+	r.mu.Unlock()
+	defer r.mu.Lock()
+	for _, l := range links {
+		if c, ok := l.Client.(step.Locker); ok {
+			if err := c.Release(lock); err != nil {
+				p.Refuse("removing a lock in " + l.product.Name + ": " + err.Error())
+			}
+		}
+	}
 }
 
 // yield gives the turn of p to its rival, if it has one that is at work.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/idle"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/judge"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
 )
 
 // This file waits for a process. Package idle says what for. Time ends a wait only with a failure.
@@ -66,17 +67,31 @@ func (p *Process) awaitRest(quiet func() time.Duration) error {
 	})
 }
 
-// hurry lets the time pass that p waits for after a fault, while it has not settled a message on l.
-func (p *Process) hurry(l *link) error {
+// hurry lets the time pass that p waits for after a fault, while it has not settled a message on the given brokers.
+func (p *Process) hurry(brokers ...*link) error {
 	var expire, age bool
 	p.run.locked(func() { expire, age = p.Hurry(time.Now()) })
 	if expire {
-		l.consumer.Expire()
+		for _, l := range brokers {
+			l.consumer.Expire()
+		}
 	}
 	if age {
 		return p.run.age(anHour)
 	}
 	return nil
+}
+
+// hurryCall does so for a function that has not returned, or a request that has no answer.
+func (r *run) hurryCall() error {
+	r.mu.Lock()
+	p := r.turn
+	isDue := p != nil && p.Phase == idle.Working && p.work.Delivery == nil && p.work.Counts[step.Acknowledgement] == 0 && !p.work.HasPolled()
+	r.mu.Unlock()
+	if !isDue {
+		return nil
+	}
+	return p.hurry()
 }
 
 // actsInTime reports whether p, which was found to be at rest, ends or makes a step within the patience of its run.

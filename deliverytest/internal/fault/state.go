@@ -19,6 +19,8 @@ type Fault struct {
 	IsOptional bool
 	// Waker, if set, is an earlier step that fails once, so that a relay has work.
 	Waker string
+	// Lock is the one that a [Lapse] takes from the process.
+	Lock string
 }
 
 // A Phase says how far a fault has got.

@@ -49,6 +49,7 @@ var (
 // These only change the timing. The plays with two processes or two messages choose their steps.
 var (
 	Pause = &Kind{Remark: "PAUSED before this", Then: Yield}
+	Lapse = &Kind{Remark: "PAUSED before this, and its lock is DELETED by a third replica, which had stalled until its own had expired", Then: Yield}
 	Hold  = &Kind{Before: step.Hold} // the other process has its turn between a write and its commit
 	Delay = &Kind{Remark: "HANGS", Then: Hang}
 	Slow  = &Kind{Remark: "is SLOW", Then: Hang}
@@ -104,7 +105,7 @@ const (
 )
 
 // IsRace reports whether k interleaves two processes.
-func (k *Kind) IsRace() bool { return k == Pause || k == Hold }
+func (k *Kind) IsRace() bool { return k == Pause || k == Lapse || k == Hold }
 
 // GivesError reports whether the code under test gets an error that it could ignore.
 func (k *Kind) GivesError() bool {

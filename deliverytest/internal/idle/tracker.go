@@ -242,7 +242,7 @@ func (t *Tracker) Hurry(now time.Time) (expire, age bool) {
 	if f.IsHit() && now.Sub(t.Last) > silence && now.Sub(t.expired) > silence {
 		expire, t.expired = true, now
 	}
-	// It may be trying again until the lease of an earlier delivery has ended.
+	// It may be trying again until the lease or the lock of an earlier delivery has ended.
 	if f.IsInjected() && w.aged != t.Work && t.Work.Counts.Max() >= f.Refusals.Max()+repeats && now.Sub(w.Progress) > 2*silence {
 		age, w.aged = true, t.Work
 	}

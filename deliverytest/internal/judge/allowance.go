@@ -79,12 +79,17 @@ func (a *Allowance) hasFailed() bool {
 	return a.Fault.IsInjected() || a.Fault.IsHit() && a.Relay.IsConcurrent
 }
 
+// isUsual reports whether the undisturbed run writes a field, or with an empty one a source.
+func (a *Allowance) isUsual(source, field string) bool {
+	return slices.ContainsFunc(a.Reference, func(r result.Result) bool { return r.Writes(source, field) })
+}
+
 // Differences returns what keeps got from being the nearest of the results in want, and what it has excused. diff compares two results.
 func (a *Allowance) Differences(diff func(want, got result.Result) []result.Difference, want []result.Result, got result.Result) (fewest []result.Difference, excuses []string) {
 	got = got.Without(result.Patterns(a.Ignored))
 	var attempts []string
 	isAttempts := func(source, field string) bool {
-		if !a.hasFailed() || !result.IsAttempts(source, field) || slices.ContainsFunc(a.Reference, func(r result.Result) bool { return r.Writes(source, field) }) {
+		if !a.hasFailed() || !result.IsAttempts(source, field) || a.isUsual(source, field) {
 			return false
 		}
 		if got.Writes(source, field) {
@@ -125,6 +130,8 @@ func (a *Allowance) excuse(d result.Difference) string {
 		return "for which the relay has kept a dead letter"
 	case d.Kind == result.Missing && a.HasAged && a.Relay.Uses(d.Source, "DELETE "):
 		return "which a loop has deleted when time had passed"
+	case d.Expires && a.hasFailed() && !a.isUsual(d.Source, ""): // such as a lock that was not released
+		return "which only a fault leaves, and which expires"
 	case d.Kind == result.Extra && slices.Contains(a.Inboxes, d.Source):
 		return "which stops a duplicate"
 	case d.Kind == result.Changed && d.IsDelay() && isRelays(""):

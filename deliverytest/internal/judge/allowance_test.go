@@ -30,6 +30,7 @@ func TestAllowance(t *testing.T) {
 		return R{entry(table, "due", `"`+now.Add(d).Format(time.RFC3339Nano)+`"`)}
 	}
 	row, event := entry("orders", "n", "1"), entry("publish:t", "body", "1")
+	expiring := entry("redis:lock", result.ExpiresField, "true")
 	payment := result.Entry{Source: "publish:t", Row: result.Row{"cents": "450"}}
 	after := func(kind *fault.Kind, isInRelay bool) fault.State {
 		return fault.State{Fault: fault.Fault{Kind: kind}, Phase: fault.Active, IsInRelay: isInRelay}
@@ -76,6 +77,11 @@ func TestAllowance(t *testing.T) {
 		{name: "a later time elsewhere", Allowance: inRelay, right: due("rentals", 0), got: due("rentals", 10*time.Minute), want: "rentals.due"},
 		{name: "an old row is cleaned up", Allowance: Allowance{Relay: concurrent, HasAged: true}, right: R{row, entry("inbox", "n", "1")}, got: R{row}},
 		{name: "a new one is missing", Allowance: Allowance{Relay: concurrent}, right: R{row, entry("inbox", "n", "1")}, got: R{row}, want: "missing inbox"},
+
+		{name: "a lock that is left", Allowance: inHandler, got: R{row, event, expiring}},
+		{name: "one that is left without a fault", got: R{row, event, expiring}, want: "extra redis:lock"},
+		{name: "one that is left for good", Allowance: inHandler, got: R{row, event, entry("redis:lock", "key", "1")}, want: "extra redis:lock"},
+		{name: "a second key of a usual kind", Allowance: inHandler, right: R{expiring}, got: R{expiring, expiring}, want: "extra redis:lock"},
 
 		{name: "an ignored table", Allowance: Allowance{Ignored: []string{"att*"}}, got: R{row, event, entry("attempts", "n", "1")}},
 		{name: "a late message is recorded", Allowance: Allowance{Inboxes: []string{"inbox"}}, got: R{row, event, entry("inbox", "n", "1")}},

@@ -20,6 +20,8 @@ func work(isRelay bool, names ...string) *step.Work {
 			s.Kind, isInTx = step.Commit, false
 		case "INSERT", "UPDATE":
 			s.Kind, s.CommitsItself = step.Write, !isInTx
+		case "SETNX", "DEL":
+			s.Kind, s.CommitsItself, s.IsAtomic, s.Lock, s.Unlocks = step.Write, true, true, topic, verb == "DEL"
 		case "poll":
 			s.Kind = step.Poll
 		case step.Acknowledgement:
@@ -97,6 +99,11 @@ func TestTrials(t *testing.T) {
 			1 after 2/late
 			messages 1 and 2/race at SELECT a (2); messages 1 and 2/race at SELECT a (4)
 			messages 2 and 1/race at SELECT a (2); messages 2 and 1/race at SELECT a (4)`},
+		{name: "a lock without an owner", question: AnyOrder, ref: function(2, []string{"SELECT a", "SETNX k", "SELECT b", "DEL k", "SETNX l", "SELECT c"}), want: `
+			messages 2 1/order
+			messages 1 and 2/race at SETNX k; messages 1 and 2/race at SELECT b; messages 1 and 2/race at DEL k; messages 1 and 2/race at SETNX l; messages 1 and 2/race at SELECT c
+			messages 2 and 1/race at SETNX k; messages 2 and 1/race at SELECT b; messages 2 and 1/race at DEL k; messages 2 and 1/race at SETNX l; messages 2 and 1/race at SELECT c
+			messages 1 and 2/expired lock at SELECT b; messages 2 and 1/expired lock at SELECT b`},
 		{name: "orders", question: AnyOrder, ref: function(3, nil), want: `
 			messages 2 1/order; messages 1 3 2/order; messages 3 1 2/order; messages 2 3 1/order; messages 3 2 1/order`},
 		{name: "a program has each fault once, and one key stays in order", question: Messages, ref: program(2, &step.Delivery{Log: "t", Key: "k", Body: "{}"}, "SELECT a", "UPDATE a", ack), want: `

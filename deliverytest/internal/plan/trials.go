@@ -121,16 +121,24 @@ func Trials(q Question, ref *Reference) (trials []*Trial, notes []string) {
 // paused returns a copy of t for each step of its first message at which a race can begin. Until its first
 // statement has run, a process might as well not have begun. A write outside a transaction is also
 // paused before its commit, since a condition such as WHERE NOT EXISTS does not see what is uncommitted.
+//
+// If the process holds a lock that it would delete without asking whose it is, so would another replica. The race is then also tried without that lock.
 func paused(t Trial, steps []step.Step) (trials []*Trial) {
-	add := func(kind *fault.Kind, s step.Step) {
+	add := func(kind *fault.Kind, s step.Step) *Trial {
 		t := t
 		t.Fault = fault.Fault{Kind: kind, Message: t.Messages[0], Step: s.Name}
 		trials = append(trials, &t)
+		return &t
 	}
 	hasBegun := false
 	for _, s := range targets(steps) {
 		if hasBegun && s.Kind != step.Poll && s.Kind != step.Reply { // the next step follows that at once
 			add(fault.Pause, s)
+			if lock := ownerlessLockAt(s, steps); lock != "" {
+				lapse := add(fault.Lapse, s)
+				lapse.Check, lapse.Also, lapse.Fault.Lock = "expired lock", []string{t.Check}, lock
+				lapse.When += ", and a third deletes their lock, which has no owner"
+			}
 		}
 		if s.CommitsItself && !s.IsAtomic {
 			add(fault.Hold, s)
@@ -138,6 +146,23 @@ func paused(t Trial, steps []step.Step) (trials []*Trial) {
 		hasBegun = hasBegun || s.Kind != step.Begin
 	}
 	return trials
+}
+
+// ownerlessLockAt returns a lock that is taken before s, and is deleted after it whoever holds it, or "".
+func ownerlessLockAt(s step.Step, steps []step.Step) string {
+	at := slices.IndexFunc(steps, func(other step.Step) bool { return other.Name == s.Name })
+	isHeld := map[string]bool{}
+	for _, earlier := range steps[:at] {
+		if earlier.Lock != "" {
+			isHeld[earlier.Lock] = !earlier.Unlocks
+		}
+	}
+	for _, later := range steps[at+1:] {
+		if later.Unlocks && isHeld[later.Lock] {
+			return later.Lock
+		}
+	}
+	return ""
 }
 
 func (p planner) duplicates() (trials []*Trial) {

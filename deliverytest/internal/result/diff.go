@@ -27,6 +27,8 @@ type Difference struct {
 	Field, Is, Should string
 	// HasID reports whether a receiver could tell a copy from a new message, and HasNamedID whether by a field that is named like the ID of one.
 	HasID, HasNamedID bool
+	// Expires reports whether the store removes an extra row by itself.
+	Expires bool
 	// Name identifies it without its values, such as "orders.status" or "extra orders".
 	Name string
 	// Text is a clause that describes it.
@@ -172,7 +174,7 @@ func diff(want, got Result, copies map[key][]bool) []Difference {
 		extra = slices.Delete(extra, i, i+1)
 	}
 	for _, e := range extra {
-		list = append(list, Difference{Kind: Extra, Source: e.Source, Name: "extra " + e.Source, Text: describe(e, "has the extra row", "gets the extra message", "also takes effect with")})
+		list = append(list, Difference{Kind: Extra, Source: e.Source, Expires: e.Row[ExpiresField] != "", Name: "extra " + e.Source, Text: describe(e, "has the extra row", "gets the extra message", "also takes effect with")})
 	}
 	rank := func(d Difference) string {
 		followsFromRow := strings.HasPrefix(d.Is, `"<new `) && strings.HasPrefix(d.Should, `"<new `)
@@ -222,9 +224,9 @@ func nearest(e Entry, candidates Result) (best int, fields []string) {
 	return best, fields
 }
 
-// stateKey returns the key of an entry of a state that is a map, and otherwise "".
+// stateKey returns the key of an entry of a state that is a map, or of a store of keys, and otherwise "".
 func (e Entry) stateKey() string {
-	if strings.HasPrefix(e.Source, State) {
+	if !isSent(e.Source) && strings.Contains(e.Source, ":") {
 		return e.Row["key"]
 	}
 	return ""

@@ -31,9 +31,9 @@ func Patterns(patterns []string) Filter {
 	}
 }
 
-// matches is [path.Match], but in a call a star also stands for several parts of the path.
+// matches is [path.Match], but in a call or a key a star also stands for several parts of a path.
 func matches(pattern, name string) bool {
-	if strings.HasPrefix(name, Call) {
+	if strings.HasPrefix(name, Call) || IsTable(name) {
 		pattern, name = strings.ReplaceAll(pattern, "/", "\n"), strings.ReplaceAll(name, "/", "\n")
 	}
 	ok, _ := path.Match(pattern, name)
@@ -42,7 +42,7 @@ func matches(pattern, name string) bool {
 
 // attemptWord exists because a right service may count its failures, which the undisturbed run cannot show. The
 // name only selects what may be excused. With another name, such a count fails the test until it is listed in Ignore.
-var attemptWord = regexp.MustCompile(`(?i)(?:^|[_.])(?:attempt(?:s|ed)?|try|tries|retry|retries|errors?|failures?|refusals?)(?:$|_)`)
+var attemptWord = regexp.MustCompile(`(?i)(?:^|[_.:])(?:attempt(?:s|ed)?|try|tries|retry|retries|errors?|failures?|refusals?)(?:$|[_:])`)
 
 // IsAttempts reports whether a column, or with an empty field a table, is named like a record of attempts.
 // It leaves the JSON in other columns alone, which may be an event that announces an error.
@@ -53,7 +53,7 @@ func IsAttempts(source, field string) bool {
 
 // inboxWord exists because the record of a message is a row like any other, but is not its effect. With another name, the
 // record of a late message fails the test, and a message that only leaves its record counts as having an effect.
-var inboxWord = regexp.MustCompile(`(?i)(?:^|[_.])(?:inbox(?:es)?|processed|handled|consumed|seen|dedup[a-z]*|idempoten[a-z]*)(?:$|_)`)
+var inboxWord = regexp.MustCompile(`(?i)(?:^|[_.:])(?:inbox(?:es)?|processed|handled|consumed|seen|dedup[a-z]*|idempoten[a-z]*)(?:$|[_:])`)
 
 // IsInbox reports whether source is a table that is named like a record of the messages that were handled.
 func IsInbox(source string) bool { return IsTable(source) && inboxWord.MatchString(source) }
@@ -61,7 +61,7 @@ func IsInbox(source string) bool { return IsTable(source) && inboxWord.MatchStri
 // outboxWord covers the relays that never start, poll rarely, or find work only after a fault. Others are known by
 // the answers to their polls. With another name, the test may not wait for such a relay: it then fails for a message
 // that is missing or comes twice, or records a result that has the row and no publish.
-var outboxWord = regexp.MustCompile(`(?i)(?:^|[_. ])outbox(?:es)?(?:$|_)`)
+var outboxWord = regexp.MustCompile(`(?i)(?:^|[_.: ])outbox(?:es)?(?:$|[_:])`)
 
 // IsOutbox reports whether source is a table that is named like an outbox.
 func IsOutbox(source string) bool { return IsTable(source) && outboxWord.MatchString(source) }
