@@ -92,7 +92,7 @@ func newWitness(t *testing.T) *witness {
 
 // check runs the program with the given settings, and then sends "end" to each listener, which so has had all that came before.
 func (w *witness) check(t *testing.T, binary Binary, settings []string, seen, refused string) {
-	own := map[string]string{"localhost:80": address(w.port), "pay.test:443": w.secure}
+	own := map[string]string{"localhost:80": Address(w.port), "pay.test:443": w.secure}
 	policy := &closed.Policy{
 		Settings: append(settings, w.addresses[4]),
 		Own:      func(a closed.Address) string { return own[a.String()] }, Usual: func(closed.Address) string { return "" },

@@ -111,7 +111,7 @@ func TestPorts(t *testing.T) {
 	if _, err := Reserve(p.Number); err == nil || IsOpen(p.Number) {
 		t.Error("the port is reserved twice, or is open")
 	}
-	listener, err := net.Listen("tcp", address(p.Number))
+	listener, err := net.Listen("tcp", Address(p.Number))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -17,11 +17,12 @@ type Port struct {
 	lock   net.PacketConn
 }
 
-func address(port int) string { return net.JoinHostPort("127.0.0.1", strconv.Itoa(port)) }
+// Address returns that of a port on the loopback interface.
+func Address(port int) string { return net.JoinHostPort("127.0.0.1", strconv.Itoa(port)) }
 
 // Reserve fails if another test has the port.
 func Reserve(number int) (*Port, error) {
-	lock, err := net.ListenPacket("udp", address(number))
+	lock, err := net.ListenPacket("udp", Address(number))
 	if err != nil {
 		return nil, err
 	}
@@ -36,7 +37,7 @@ func ReserveFree() (p *Port, err error) {
 			continue
 		}
 		var listener net.Listener
-		if listener, err = net.Listen("tcp", address(p.Number)); err == nil {
+		if listener, err = net.Listen("tcp", Address(p.Number)); err == nil {
 			return p, listener.Close()
 		}
 		p.Release()
@@ -49,7 +50,7 @@ func (p *Port) Release() { p.lock.Close() }
 
 // IsOpen reports whether something listens on a port.
 func IsOpen(port int) bool {
-	conn, err := net.DialTimeout("tcp", address(port), time.Second)
+	conn, err := net.DialTimeout("tcp", Address(port), time.Second)
 	if err == nil {
 		conn.Close()
 	}

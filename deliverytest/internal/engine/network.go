@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"net"
 	"slices"
-	"strconv"
 	"sync"
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/closed"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/command"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/idle"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/judge"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
@@ -100,18 +100,16 @@ func (h *host) own(a closed.Address) string {
 	if !a.IsLocal() {
 		return ""
 	}
-	if len(h.linksTo(func(l *link) bool { return l.Addr() == loopback(a.Port) })) > 0 {
-		return loopback(a.Port)
+	if len(h.linksTo(func(l *link) bool { return l.Addr() == command.Address(a.Port) })) > 0 {
+		return command.Address(a.Port)
 	}
 	h.run.mu.Lock()
 	defer h.run.mu.Unlock()
 	if port := cmp.Or(h.listening[a.Port], h.portFor[a.Port]); port != 0 {
-		return loopback(port)
+		return command.Address(port)
 	}
 	return ""
 }
-
-func loopback(port int) string { return net.JoinHostPort("127.0.0.1", strconv.Itoa(port)) }
 
 // usual returns the address of the run's server that usually has the port of a, or "". A broker must have been asked for in Start.
 func (p *Process) usual(a closed.Address) string {
@@ -131,7 +129,7 @@ func (p *Process) Addr(port int) string {
 	if port < 1 || port > 65535 {
 		p.Refuse(fmt.Sprintf("the port %d is not valid", port))
 	}
-	return loopback(p.portOf(port))
+	return command.Address(p.portOf(port))
 }
 
 // portOf returns the port that stands for one of the program. It reserves one if there is none yet.
@@ -156,10 +154,12 @@ func (h *host) Listen(port int) int {
 	h.listeners[port] = cmp.Or(h.listeners[port], h)
 	isTaken, earlier := h.listeners[port] != h, h.listening[port]
 	r.mu.Unlock()
-	if isTaken && earlier == 0 { // as when the consumer and the relay both serve their metrics there
-		earlier = h.FreePort()
+	switch {
+	case earlier != 0: // it listens there again
+		stands = earlier
+	case isTaken: // by another command, as when the consumer and the relay both serve their metrics there
+		stands = h.FreePort()
 	}
-	stands = cmp.Or(earlier, stands)
 	r.locked(func() { h.listening[port] = stands })
 	return stands
 }

@@ -91,7 +91,7 @@ func (r *run) poison(messages []int) ([]result.Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	r.locked(r.fault.Strike)
+	r.locked(r.fault.Begin)
 	r.isEnough = func() bool {
 		got, err := r.snapshot()
 		return err == nil && len(r.harms(want, got)) == 0
@@ -130,9 +130,9 @@ func (r *run) relayBacklog(messages []int) ([]result.Result, error) {
 	return want, err
 }
 
-// greet gives a server its first message as soon as the port is open, on a database that only Setup has filled.
+// firstRequest gives a server its first message as soon as the port is open, on a database that only Setup has filled.
 // That has other generated values than the reference, so the play only counts what is sent.
-func (r *run) greet(messages []int) ([]result.Result, error) {
+func (r *run) firstRequest(messages []int) ([]result.Result, error) {
 	if err := r.setUp(); err != nil {
 		return nil, err
 	}
@@ -198,7 +198,7 @@ func (r *run) afterChange(i int, change func(*link) (string, error)) ([]result.R
 	if err := r.usual(0, i); err != nil {
 		return nil, err
 	}
-	r.locked(r.fault.Strike)
+	r.locked(r.fault.Begin)
 	for _, l := range r.current.linksTo(isBroker) {
 		text, err := change(l)
 		if err != nil {

@@ -31,7 +31,7 @@ func (t *Test) play(trial *plan.Trial) *playing {
 	}
 	o := new(playing)
 	from := t.template
-	if trial.Play == plan.Greet { // the template has what the first start has stored
+	if trial.Play == plan.FirstRequest { // the template has what the first start has stored
 		from = &template{rows: from.rows}
 	}
 	r, err := t.withRun(from, func(r *run) (err error) {

@@ -27,7 +27,7 @@ var plays = [...]func(r *run, messages []int) ([]result.Result, error){
 	plan.Poison:       (*run).poison,
 	plan.RelayBacklog: (*run).relayBacklog,
 	plan.Reconnect:    (*run).reconnect,
-	plan.Greet:        (*run).greet,
+	plan.FirstRequest: (*run).firstRequest,
 	plan.Regroup:      (*run).regroup,
 }
 

@@ -68,10 +68,13 @@ func (r *run) hide(text string) string {
 
 // hidden is [run.hide] for an error.
 func (r *run) hidden(err error) error {
-	if err == nil || r.hide(err.Error()) == err.Error() {
-		return err
+	if err == nil {
+		return nil
 	}
-	return errors.New(r.hide(err.Error()))
+	if text := r.hide(err.Error()); text != err.Error() {
+		return errors.New(text)
+	}
+	return err
 }
 
 func (r *run) mayBeSecret(text string) bool {

@@ -71,7 +71,7 @@ func TestMeet(t *testing.T) {
 		{"the error of a relay", Fault{Kind: Failure, Step: "publish t"}, []step.Step{poll, publish, ack}, "ok fails ok injected relay"},
 		{"an outage of one server", Fault{Kind: Outage, Step: "INSERT a"}, []step.Step{insert, publish, update}, "ends ok fails injected sequel down"},
 		{"the end of an outage", Fault{Kind: Outage, Step: "INSERT a"}, []step.Step{insert, update, insert, insert, insert}, "ends fails fails fails ok injected sequel"},
-		{"a woken relay", Fault{Kind: Crash, Step: "publish t (2)", Waker: "publish t"}, []step.Step{publish, insert, publish}, "fails ok crash injected"},
+		{"a woken relay", Fault{Kind: Crash, Step: "publish t (2)", FailsFirst: "publish t"}, []step.Step{publish, insert, publish}, "fails ok crash injected"},
 		{"an outage without answers", Fault{Kind: Outage, Step: "publish t"}, []step.Step{publish, unconfirmed}, "fails lost injected sequel down"},
 	} {
 		f, w := &State{Fault: test.fault, Attempts: 3}, step.NewWork(0, false)

@@ -17,8 +17,8 @@ type Fault struct {
 	IsOvertaken bool
 	// IsOptional is set if the run may lack the step, since no undisturbed run has shown what a service does in its situation.
 	IsOptional bool
-	// Waker, if set, is an earlier step that fails once, so that a relay has work.
-	Waker string
+	// FailsFirst, if set, is an earlier step that fails once, so that a relay has work.
+	FailsFirst string
 	// Lock is the one that a [Lapse] takes from the process.
 	Lock string
 }
@@ -46,8 +46,8 @@ type State struct {
 	// Refusals counts the failures of each step, and Backoff is the longest time between two.
 	Refusals step.Counts
 	Backoff  time.Duration
-	// IsWoken reports whether the Waker has failed.
-	IsWoken bool
+	// HasFailedFirst reports whether the step FailsFirst has done so.
+	HasFailedFirst bool
 
 	// shortest is the least time between two failures. limit is the number of deliveries
 	// after which a broker drops the message, and requeues how often it was sent back without a delay.
@@ -63,8 +63,8 @@ type State struct {
 // Meet adds s to w, and returns what happens to it. That is the zero Kind for most steps.
 func (f *State) Meet(w *step.Work, s step.Step, now time.Time) (effect Kind) {
 	switch name := w.Add(s); {
-	case name == f.Waker && f.Awaits(w) && !f.IsWoken:
-		f.IsWoken = true
+	case name == f.FailsFirst && f.Awaits(w) && !f.HasFailedFirst:
+		f.HasFailedFirst = true
 		return *Failure
 	case f.hits(w, name):
 		// Only the first refusal ends a session. Drivers repeat a statement by themselves on a dead one, which would count as an attempt.
@@ -141,8 +141,8 @@ func (f *State) Requeued(limit int) {
 	}
 }
 
-// Strike begins a fault that has no step.
-func (f *State) Strike() { f.Phase = Active }
+// Begin starts a fault that has no step.
+func (f *State) Begin() { f.Phase = Active }
 
 // HasStalled reports whether a program that makes no progress now has shown a harm. In an outage it has, if it has never come back.
 func (f *State) HasStalled() bool {
@@ -158,7 +158,7 @@ func (f *State) Awaits(w *step.Work) bool {
 func (f *State) IsHit() bool { return f.Phase != Pending }
 
 // IsInjected reports whether a step has failed or hung, or a process has crashed.
-func (f *State) IsInjected() bool { return f.IsWoken || f.IsHit() && !f.Kind.IsRace() }
+func (f *State) IsInjected() bool { return f.HasFailedFirst || f.IsHit() && !f.Kind.IsRace() }
 
 // IsDown reports whether an outage is going on.
 func (f *State) IsDown() bool { return f.Phase == Active && f.Kind.Then == KeepFailing }

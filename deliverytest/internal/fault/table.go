@@ -55,7 +55,7 @@ var (
 	Slow  = &Kind{Remark: "is SLOW", Then: Hang}
 )
 
-// These have plays of their own. Only the first has a step.
+// These have plays of their own. A shutdown comes during a step, and the others between steps.
 var (
 	Shutdown   = &Kind{Name: "shutdown", Remark: "HANGS for a while, and the process gets SIGTERM", Then: Terminate}
 	Restart    = &Kind{Name: "cut connection", Remark: "the connections are CUT", MayStall: true}

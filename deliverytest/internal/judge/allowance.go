@@ -31,7 +31,7 @@ func (r Relay) maySendTwice(f *fault.State, topic string) bool {
 	publishes := slices.ContainsFunc(r.Steps, step.Is(step.Publish))
 	sendsThere := slices.ContainsFunc(r.Steps, func(s step.Step) bool { return s.Message.Topic == topic })
 	switch {
-	case !f.IsHit() && !f.IsWoken, r.WasAtRest:
+	case !f.IsHit() && !f.HasFailedFirst, r.WasAtRest:
 		return false
 	case r.IsConcurrent && publishes && !sendsThere:
 		return false

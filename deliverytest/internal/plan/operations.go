@@ -103,7 +103,7 @@ func (p planner) firstStart() []*Trial {
 	}
 	return []*Trial{{
 		Check: fault.FirstStart.Name, Subject: p.NameOf(0), When: p.NameOf(0) + " comes during the first start",
-		Play: Greet, Messages: []int{0}, Fault: fault.Fault{Kind: fault.FirstStart, IsOptional: true},
+		Play: FirstRequest, Messages: []int{0}, Fault: fault.Fault{Kind: fault.FirstStart, IsOptional: true},
 	}}
 }
 
@@ -124,7 +124,7 @@ func (p planner) wakenings() (trials []*Trial) {
 		}
 		for _, kind := range []*fault.Kind{fault.Crash, fault.Failure} {
 			t := p.faulty(i, kind, again, s.Name+" fails once, and then "+fmt.Sprintf(kind.When, again, s.Server))
-			t.Subject, t.Fault.Waker, t.Fault.IsOptional = t.Subject+" after a failure", s.Name, true
+			t.Subject, t.Fault.FailsFirst, t.Fault.IsOptional = t.Subject+" after a failure", s.Name, true
 			trials = append(trials, t)
 		}
 		break

@@ -44,7 +44,7 @@ const (
 	RelayBacklog             // their rows wait for the relay
 	Reconnect                // the broker restarts before the only one
 	Regroup                  // the group rebalances before the only one
-	Greet                    // the only one comes as soon as a program that starts on a new database takes it
+	FirstRequest             // the only one comes as soon as a program that starts on a new database takes it
 )
 
 // The checks that other code asks for. RaceCheck is that of two different messages in two processes.
@@ -200,7 +200,7 @@ func (p planner) races() (trials []*Trial) {
 // faults gives each step the rows of the table that fit it.
 func (p planner) faults() (trials []*Trial) {
 	for i := range p.Works {
-		trials = slices.Concat(trials, p.faultsAt(i, targets(p.handlerOf(i))), p.faultsAt(i, p.relayOf(i)))
+		trials = slices.Concat(trials, p.faultsAt(i, targets(p.handlerOf(i)), false), p.faultsAt(i, p.relayOf(i), true))
 		for _, name := range p.lostAcks(i) {
 			when := "the process crashes before its " + name
 			if name == step.Acknowledgement {
@@ -214,7 +214,7 @@ func (p planner) faults() (trials []*Trial) {
 }
 
 // faultsAt returns the trials for the steps of the handler or the relay. In a program, they get one outage of each server.
-func (p planner) faultsAt(i int, steps []step.Step) (trials []*Trial) {
+func (p planner) faultsAt(i int, steps []step.Step, isRelay bool) (trials []*Trial) {
 	hasOutage := map[string]bool{}
 	for _, s := range steps {
 		byKind := map[*fault.Kind]*Trial{}
@@ -223,7 +223,7 @@ func (p planner) faultsAt(i int, steps []step.Step) (trials []*Trial) {
 			switch {
 			case !kind.Fits(s), kind.Then == fault.KeepFailing && hasOutage[s.Server]:
 				continue
-			case kind == fault.LateAnswer && s.Kind == step.Publish && strings.HasPrefix(s.Name, "relay "):
+			case kind == fault.LateAnswer && s.Kind == step.Publish && isRelay && !p.IsProgram:
 				continue // the next round of a function repeats it, as after a crash at the next step
 			case kind.Then == fault.KeepFailing && p.IsProgram:
 				t.IsLong, hasOutage[s.Server] = true, true
