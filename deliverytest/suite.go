@@ -154,7 +154,7 @@ func judgeAll(t *testing.T, test *engine.Test, j *judge.Judge, trials []*plan.Tr
 			break
 		}
 	}
-	logNotes(t, j.Excused())
+	logNotes(t, j.Notes()...)
 	for _, report := range j.Causes() {
 		t.Error(test.Hide(report))
 	}

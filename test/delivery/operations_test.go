@@ -117,6 +117,7 @@ func operationCases() (cases []testCase) {
 		{"nats drains-new", backlog + "^shutdown", lost + ".*gets SIGTERM while it is idle"},
 		{"nats bulk", backlog},
 		{"nats bulk-only", backlog + "^(backlog|unreadable)", "a duplicate of 2.*" + lost + ".*an unreadable message.*" + lost},
+		{"nats bulk-unchecked", backlog + "^failure", lost},
 		{"nats workers", backlog},
 		{"nats shared", backlog + "^backlog", lost},
 		{"nats no-pause", outage, lost},
@@ -125,6 +126,8 @@ func operationCases() (cases []testCase) {
 		{"forwarder no-id", late, "the topic sold gets a second copy"},
 		{"server right", firstRequest + "^first_start"},
 		{"server late-cursor", firstRequest + "^first_start", "comes during the first start, " + unsent + ".*INSERT INTO cursors.*is SLOW"},
+		{"fallback right", "after_a_failure"},
+		{"fallback deletes-first", "after_a_failure", "publish sold fails once, and then .*" + unsent},
 		{"relay deletes-all", relayBacklog + "^failure", unsent},
 		{"relay passes-failed", relayBacklog + "^failure", `the topic sold gets .*"s2"\} before`},
 		{"relay clears-on-stop", relayBacklog + "^shutdown", unsent},
@@ -137,9 +140,10 @@ func operationCases() (cases []testCase) {
 // tills returns the test for a description of the form "ROLE VARIANT".
 func tills(description string) func(*testing.T) {
 	role, variant, _ := strings.Cut(description, " ")
+	isServer := role == "server" || role == "forwarder" || role == "fallback"
 	s := deliverytest.Service[string]{
 		Setup: func(db *sql.DB, _ string) error {
-			_, err := db.Exec(`CREATE TABLE sales (id text PRIMARY KEY); CREATE TABLE outbox (id text); CREATE TABLE cursors (id int PRIMARY KEY, last text)`)
+			_, err := db.Exec(`CREATE TABLE sales (id text PRIMARY KEY); CREATE TABLE outbox (id text); CREATE TABLE unsent (id text); CREATE TABLE cursors (id int PRIMARY KEY, last text)`)
 			return err
 		},
 		Start: func(p *deliverytest.Process) (deliverytest.Handler[string], error) {
@@ -148,7 +152,7 @@ func tills(description string) func(*testing.T) {
 			if role != "forwarder" {
 				program.Args[3] = p.URL()
 			}
-			if role == "server" || role == "forwarder" {
+			if isServer {
 				program.Port = p.FreePort()
 				program.Env = []string{"LISTEN=" + p.Addr(program.Port)}
 				handle = func(ctx context.Context, id string) error {
@@ -161,7 +165,7 @@ func tills(description string) func(*testing.T) {
 	if role == "forwarder" {
 		s.Setup = nil
 	}
-	if role == "relay" || role == "server" || role == "forwarder" {
+	if role == "relay" || isServer {
 		return func(t *testing.T) { s.Requests(t, "s1", "s2") }
 	}
 	return func(t *testing.T) { s.Messages(t, "s1", "s2") }
@@ -186,7 +190,7 @@ func tillsBroker(p *deliverytest.Process, role string) (string, deliverytest.Han
 		return kafkatest.Addr(p), func(ctx context.Context, id string) error {
 			return send(ctx, kafkatest.Message{Topic: "sales", Body: body(id)})
 		}
-	case "server", "forwarder":
+	case "server", "forwarder", "fallback":
 		return kafkatest.Addr(p, "sold"), nil
 	}
 	db, _ := sql.Open("postgres", p.URL()) // its first statement has any error

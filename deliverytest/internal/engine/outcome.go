@@ -47,7 +47,11 @@ func (t *Test) play(trial *plan.Trial) *playing {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	o.Story, o.hasSequel, o.hasRelayed, o.IsSwallowed, o.IsStranded = r.story, r.fault.HasSequel, r.hasRelayed, r.fault.IsSwallowed(), r.watch.IsStranded
-	if err == nil && r.fault.Kind != nil && !r.fault.IsHit() && !r.fault.IsOptional {
+	switch {
+	case err != nil, r.fault.Kind == nil, r.fault.IsHit():
+	case r.fault.IsOptional:
+		o.LacksStep = r.fault.Step != ""
+	default:
 		o.Err = &judge.Problem{Kind: judge.Unreached, Text: r.fault.Missed()}
 	}
 	return o

@@ -97,7 +97,7 @@ func (t *Test) makeProgramReference() (err error) {
 	first.locked(func() { t.habits, t.isUnacknowledged = first.watch.Clone(), t.AcksEarly })
 	second.locked(func() { t.habits.AckDelay = max(t.habits.AckDelay, second.watch.AckDelay) })
 	t.HasStart = t.habits.HasStart() && len(first.current.ports) > 0
-	t.HasBroker, t.HasRelay, t.LacksSignals = len(first.current.linksTo(isBroker)) > 0, t.habits.ReadsOutbox(), !command.CanSignal
+	t.HasBroker, t.HasRelay, t.LacksSignals = len(first.current.linksTo(isBroker)) > 0, t.habits.HasPoll(), !command.CanSignal
 	t.share, err = shareFor(first.current)
 	return cmp.Or(err, t.checkReference(nil))
 }
@@ -118,7 +118,7 @@ func (r *run) learnProgram(isSecond bool) (ref reference, err error) {
 }
 
 func (g *program) deliverOnce() (ref reference, err error) {
-	if l := g.watch.Learner; l != nil && g.current.sleep(idle.Settling) {
+	if l := g.watch.Learner; l != nil && g.current.awaitSettling() {
 		g.locked(func() { l.IsIdle = true })
 		g.current.sleep(idle.ShortPeriod)
 		g.locked(func() { l.IsIdle = false })

@@ -51,7 +51,7 @@ func (t *Test) newTemplate() (*template, error) {
 		return nil, r.explain(err)
 	}
 	if len(p.ports) > 0 { // a server may still store something after it has opened its port
-		p.sleep(2 * idle.Settling)
+		p.awaitSettling()
 	}
 	r.stopAll()
 	rows, err := r.rows()

@@ -94,6 +94,17 @@ func (r *run) hurryCall() error {
 	return p.hurry()
 }
 
+// awaitSettling returns when a program that is ready, in a run that learns, has made the statements of its start. It reports whether p is alive.
+func (p *Process) awaitSettling() bool {
+	r, ready := p.run, time.Now()
+	r.locked(func() {
+		r.sleepWhile(p, func() bool {
+			return !r.watch.Learner.HasSettled(ready, time.Now()) && time.Since(ready) < r.watch.Timeout/4
+		})
+	})
+	return !p.is(idle.Ended)
+}
+
 // actsInTime reports whether p, which was found to be at rest, ends or makes a step within the patience of its run.
 func (p *Process) actsInTime() bool {
 	for p.sleep(pollInterval) {

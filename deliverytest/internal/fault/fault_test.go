@@ -72,6 +72,7 @@ func TestMeet(t *testing.T) {
 		{"an outage of one server", Fault{Kind: Outage, Step: "INSERT a"}, []step.Step{insert, publish, update}, "ends ok fails injected sequel down"},
 		{"the end of an outage", Fault{Kind: Outage, Step: "INSERT a"}, []step.Step{insert, update, insert, insert, insert}, "ends fails fails fails ok injected sequel"},
 		{"a woken relay", Fault{Kind: Crash, Step: "publish t (2)", FailsFirst: "publish t"}, []step.Step{publish, insert, publish}, "fails ok crash injected"},
+		{"another first step", Fault{Kind: Failure, Step: "SELECT a", IsAtFirst: true}, []step.Step{unconfirmed, insert, insert}, "ok fails ok injected sequel"},
 		{"an outage without answers", Fault{Kind: Outage, Step: "publish t"}, []step.Step{publish, unconfirmed}, "fails lost injected sequel down"},
 	} {
 		f, w := &State{Fault: test.fault, Attempts: 3}, step.NewWork(0, false)

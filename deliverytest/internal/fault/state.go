@@ -17,6 +17,8 @@ type Fault struct {
 	IsOvertaken bool
 	// IsOptional is set if the run may lack the step, since no undisturbed run has shown what a service does in its situation.
 	IsOptional bool
+	// IsAtFirst is set if the first step with an answer takes the place of Step, since a batch may have other steps than one message.
+	IsAtFirst bool
 	// FailsFirst, if set, is an earlier step that fails once, so that a relay has work.
 	FailsFirst string
 	// Lock is the one that a [Lapse] takes from the process.
@@ -62,7 +64,11 @@ type State struct {
 
 // Meet adds s to w, and returns what happens to it. That is the zero Kind for most steps.
 func (f *State) Meet(w *step.Work, s step.Step, now time.Time) (effect Kind) {
-	switch name := w.Add(s); {
+	name := w.Add(s)
+	if f.IsAtFirst && f.Awaits(w) && s.Kind != step.Ack && hasAnswer(s) {
+		f.Step = name
+	}
+	switch {
 	case name == f.FailsFirst && f.Awaits(w) && !f.HasFailedFirst:
 		f.HasFailedFirst = true
 		return *Failure

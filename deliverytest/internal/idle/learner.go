@@ -152,6 +152,11 @@ func (l *Learner) seesRest(t *Tracker) {
 	}
 }
 
+// HasSettled reports whether a program that has been ready since the given time has since been for long enough without a new statement.
+func (l *Learner) HasSettled(ready, now time.Time) bool {
+	return min(now.Sub(ready), now.Sub(l.novelty)) > 2*Settling
+}
+
 // AdoptPolls reports whether a program that is starting only repeats itself. It then takes those statements for its polls.
 func (l *Learner) AdoptPolls() bool {
 	for shape, u := range l.shapes {

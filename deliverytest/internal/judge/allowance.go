@@ -124,7 +124,7 @@ func (a *Allowance) excuse(d result.Difference) string {
 		return "which a relay sends with the same ID"
 	case d.Kind == result.Copy && d.HasNamedID && a.HasLostConfirmation:
 		return "which a client sends again with the same ID"
-	case a.Fault.Kind == fault.Unreadable && (d.Kind == result.Extra || d.Kind == result.Copy):
+	case a.Fault.Kind == fault.Unreadable && (d.Kind == result.Extra || d.Kind == result.Copy && !a.isUsual(d.Source, "")):
 		return "which an unreadable message has left"
 	case d.Kind == result.Missing && a.Fault.IsInjected() && a.Fault.IsInRelay && a.HasDeadLetter:
 		return "for which the relay has kept a dead letter"

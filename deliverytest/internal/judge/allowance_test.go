@@ -62,6 +62,9 @@ func TestAllowance(t *testing.T) {
 		{name: "a copy after a lapsed claim", Allowance: Allowance{Fault: after(fault.Pause, true), Relay: Relay{IsConcurrent: true, HasRivalPublished: true, HasLapsed: true}}},
 		{name: "a copy from the paused relay", Allowance: Allowance{Fault: after(fault.Pause, true), Relay: concurrent}},
 
+		{name: "a copy after an unreadable message", Allowance: Allowance{Fault: after(fault.Unreadable, false)}, want: "copies of t"},
+		{name: "its own traces", Allowance: Allowance{Fault: after(fault.Unreadable, false)}, got: R{row, event, entry("publish:u", "n", "1"), entry("publish:u", "n", "1")}},
+
 		{name: "a lost event", Allowance: inRelay, got: R{row}, want: "missing publish:t"},
 		{name: "a parked event", Allowance: Allowance{Fault: after(fault.Failure, true), HasDeadLetter: true}, got: R{row}},
 

@@ -26,8 +26,10 @@ type Judge struct {
 
 	// needed holds the acceptances that a trial has used, and excused what [Allowance] has let pass.
 	needed, excused []string
-	failed          []*failure
-	hidden          []hiddenHarm
+	// faultless holds the names of the trials that have lacked their step.
+	faultless []string
+	failed    []*failure
+	hidden    []hiddenHarm
 }
 
 // A hiddenHarm is one that a check has shown in a run which an acceptance names as a whole.
@@ -56,7 +58,9 @@ func (j *Judge) Decide(t *plan.Trial, o *Outcome, pattern string) (v Verdict) {
 	if o.Err != nil && o.problem() == Misuse {
 		return Verdict{IsMisuse: true, Failure: fmt.Sprintf("cannot tell what happens if %s: %v.\nWhat happened:\n%s", t.When, o.Err, o.Story.Located(j.Locate))}
 	}
-	j.excused = addNew(j.excused, o.Excuses...)
+	if j.excused = addNew(j.excused, o.Excuses...); o.LacksStep {
+		j.faultless = append(j.faultless, t.Name())
+	}
 	use := func(covers func(what string) bool) (Acceptance, bool) {
 		i := slices.IndexFunc(j.Accepted, func(a Acceptance) bool { return covers(a.What) })
 		if i < 0 {
@@ -103,12 +107,15 @@ func describe(t *plan.Trial, harms []harm, limit int) string {
 	return text
 }
 
-// Excused returns a note about the differences that needed no acceptance, or "".
-func (j *Judge) Excused() string {
-	if len(j.excused) == 0 {
-		return ""
+// Notes returns lines about the differences that needed no acceptance, and about the runs that have met no fault.
+func (j *Judge) Notes() (notes []string) {
+	if len(j.excused) > 0 {
+		notes = append(notes, "excused "+strings.Join(j.excused, "; "))
 	}
-	return "excused " + strings.Join(j.excused, "; ")
+	if len(j.faultless) > 0 {
+		notes = append(notes, "the service does not make the step of these runs in their situation, so only that is tried: "+strings.Join(j.faultless, "; "))
+	}
+	return notes
 }
 
 // Unneeded returns an error for each acceptance that no trial has used.

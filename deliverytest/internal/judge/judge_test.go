@@ -209,8 +209,8 @@ This cause fails 2 runs.
 To repeat this run: go test -run 'PATTERN'
 If this is intended: .Accept("crash: extra a, missing b", "REASON")
 If what is extra is a dead letter or a log, list it in DeadLetters or Ignore.`
-	if got := j.Causes(); len(got) != 1 || got[0] != want || j.Excused() != "excused copies of t" {
-		t.Errorf("got %q, and\n%s", j.Excused(), strings.Join(got, "\n"))
+	if got := j.Causes(); len(got) != 1 || got[0] != want || !slices.Equal(j.Notes(), []string{"excused copies of t"}) {
+		t.Errorf("got %q, and\n%s", j.Notes(), strings.Join(got, "\n"))
 	}
 	r = duplicate(strings.Split("abcde", "")...)
 	if got := j.Decide(r.Trial, r.Outcome, "").Failure; got != "if WHEN, a\nand b\nand c\nand 2 more" {

@@ -14,6 +14,8 @@ type Outcome struct {
 	Story Story
 	// IsSwallowed reports whether the service has acknowledged after an error, and IsStranded whether a relay has left a row unfinished.
 	IsSwallowed, IsStranded bool
+	// LacksStep reports whether the service has not made the step of an optional fault.
+	LacksStep bool
 }
 
 // A Problem ends a run before it has a result.

@@ -34,7 +34,7 @@ func (p planner) consumerBacklogs() (trials []*Trial) {
 	add := func(check string, kind *fault.Kind, when string, messages ...int) {
 		trials = append(trials, &Trial{
 			Check: check, Also: also, Subject: BacklogCheck, When: fmt.Sprintf(when, first.Handler[at].Name),
-			Play: Backlog, Messages: messages, Swap: 1, Fault: fault.Fault{Kind: kind, Step: first.Handler[at].Name, IsOptional: true}, IsLong: true,
+			Play: Backlog, Messages: messages, Swap: 1, Fault: fault.Fault{Kind: kind, Step: first.Handler[at].Name, IsAtFirst: true, IsOptional: true}, IsLong: true,
 		})
 	}
 	add(BacklogCheck, fault.Slow, "messages 1, 2 and a duplicate of 2 wait in the broker, and the first %s is slow", 0, 1, 1)
@@ -44,7 +44,7 @@ func (p planner) consumerBacklogs() (trials []*Trial) {
 	}
 	if second.Delivery.Unreadable() != "" {
 		trials = append(trials, &Trial{
-			Check: fault.Unreadable.Name, Subject: BacklogCheck, When: "an unreadable message waits before message 1",
+			Check: fault.Unreadable.Name, Also: []string{DuplicateCheck}, Subject: BacklogCheck, When: "an unreadable message waits before message 1",
 			Play: Poison, Messages: []int{1, 0}, Fault: fault.Fault{Kind: fault.Unreadable},
 		})
 	}

@@ -109,8 +109,8 @@ func TestTrials(t *testing.T) {
 		{name: "a program has each fault once, and one key stays in order", question: Messages, ref: program(2, &step.Delivery{Log: "t", Key: "k", Body: "{}"}, "SELECT a", "UPDATE a", ack), want: `
 			1/duplicate; 1/late duplicate; 1/duplicate race at UPDATE a; 1/duplicate race within UPDATE a; 2/duplicate
 			1/crash at SELECT a; 1/failure at SELECT a; 1/outage at SELECT a; 1/crash at UPDATE a; 1/failure at UPDATE a
-			1/crash at acknowledgement; 1/overtaking at SELECT a; backlog/unreadable message; 1/late answer at UPDATE a
-			backlog/backlog at SELECT a; backlog/failure at SELECT a; backlog/shutdown at SELECT a; 2/rebalance`, note: "message 2 is handled just as message 1 is, which gets the faults for both"},
+			1/crash at acknowledgement; 1/overtaking at SELECT a; 1/late answer at UPDATE a
+			backlog/backlog at SELECT a; backlog/failure at SELECT a; backlog/shutdown at SELECT a; backlog/unreadable message; 2/rebalance`, note: "message 2 is handled just as message 1 is, which gets the faults for both"},
 		{name: "the relay of a program", question: Requests, ref: program(2, nil, ack, "poll SELECT statistics", "poll SELECT outbox", "publish t", "acknowledgement of t"), want: `
 			request 1/failure at poll SELECT outbox
 			request 1/crash at publish t; request 1/failure at publish t; request 1/outage at publish t

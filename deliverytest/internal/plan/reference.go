@@ -38,7 +38,7 @@ type Reference struct {
 	HasBroker, LacksSignals bool
 	// HasStart reports whether a program serves on a port, and makes statements as it starts.
 	HasStart bool
-	// HasRelay reports whether the service has one, even if that has done nothing.
+	// HasRelay reports whether the service has one, or a loop that may be one, even if that has done nothing.
 	HasRelay bool
 	// FixedPort is the port that only one process can have at a time, or 0.
 	FixedPort int

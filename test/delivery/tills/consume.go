@@ -68,6 +68,12 @@ func handleBatch(batch []jetstream.Msg) {
 		for _, m := range batch {
 			err = store(m.Data())
 		}
+	case "bulk-unchecked":
+		if len(batch) == 1 {
+			err = store(batch[0].Data())
+		} else {
+			storeAll(batch)
+		}
 	case "bulk", "bulk-only":
 		if err = storeAll(batch); err == nil || variant == "bulk-only" {
 			break
