@@ -163,8 +163,11 @@ var (
 		`|^/(?:dev/log$|(?:var/)?run/(?:syslog$|log$|datadog/|systemd/journal/))`)
 )
 
-// brokers holds the call that provides the server with a usual port.
-var brokers = map[int]string{9092: "kafkatest.Addr(p)", 5672: "rabbitmqtest.URL(p)", 4222: "natstest.URL(p)"}
+// usualServers says for each usual port how a test provides its server.
+var usualServers = map[int]string{
+	9092: "call kafkatest.Addr(p) in Start", 5672: "call rabbitmqtest.URL(p) in Start", 4222: "call natstest.URL(p) in Start",
+	6379: "call redistest.Addr(p) in Start", 3306: "add this to the Service: Database: mysqltest.Database",
+}
 
 // Refusal returns the text of the failure for a, with the lines that would provide it.
 func Refusal(a Address) string {
@@ -180,8 +183,8 @@ func Refusal(a Address) string {
 	case a.Network == "unix":
 		target = strconv.Quote(a.Host)
 	case a.Network == "udp":
-	case brokers[a.Port] != "":
-		return lines[0] + "\nTo lead it to the broker of the run, call " + brokers[a.Port] + " in Start"
+	case usualServers[a.Port] != "":
+		lines = append(lines, "To lead it to the server of the run, "+usualServers[a.Port])
 	case a.Port == 80, a.Port == 443:
 		serve(a.Host)
 	default:

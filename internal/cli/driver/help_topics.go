@@ -35,9 +35,9 @@ func printTestHelp(w io.Writer, args []string) error {
 }
 
 func testUsage(w io.Writer) {
-	fmt.Fprint(w, `The library deliverytest runs a function or a whole program on PostgreSQL and
-Kafka, RabbitMQ or NATS: first undisturbed, and then with a crash, a failure, a
-duplicate or a race in each run. Each must end as the first one did.
+	fmt.Fprint(w, `The library deliverytest runs a function or a whole program on PostgreSQL, MySQL
+or Redis, and Kafka, RabbitMQ or NATS: first undisturbed, and then with a crash, a
+failure, a duplicate or a race in each run. Each must end as the first one did.
 
 Each of these prints a complete test to adapt:
 `)
@@ -49,16 +49,20 @@ Install it from your copy of deliverylint's repository, such as file:///a/clone:
   git config --global url."URL".insteadOf https://github.com/deliverylint/deliverylint
   export GOPRIVATE=github.com/deliverylint
   lib=github.com/deliverylint/deliverylint/deliverytest
-  go mod edit -exclude $lib@v0.0.0        # a placeholder in the brokers' modules
-  go get $lib@main $lib/kafkatest@main    # or rabbitmqtest, natstest, or no broker
+  go mod edit -exclude $lib@v0.0.0        # a placeholder in the other modules
+  go get $lib@main $lib/kafkatest@main    # and each other module that you need
 That raises your go line to 1.22, or with Kafka or NATS to 1.26, and may upgrade
 your client. To avoid it, put the tests into a module of their own, run them
 with go test -count=1, and add its directory to paths.exclude in the settings.
 
-PostgreSQL must be installed, or named by a URL in DELIVERYTEST_POSTGRES.
-Kafka and NATS run inside the test. For RabbitMQ, set DELIVERYTEST_RABBITMQ to
-the URL of a virtual host for tests. Give the service only the test's addresses:
+PostgreSQL must be installed, or named by a URL in DELIVERYTEST_POSTGRES. With
+Database: mysqltest.Database, that is MySQL or MariaDB, and DELIVERYTEST_MYSQL.
+Redis must be installed. Kafka and NATS run inside the test. For RabbitMQ, set
+DELIVERYTEST_RABBITMQ to the URL of a virtual host for tests. Give the service
+only the test's addresses:
   p.URL()                        postgres://USER:PASSWORD@127.0.0.1:PORT/NAME?...
+                                 or USER:PASSWORD@tcp(127.0.0.1:PORT)/NAME?...
+  redistest.Addr(p)              127.0.0.1:PORT
   kafkatest.Addr(p, topics...)   127.0.0.1:PORT
   rabbitmqtest.URL(p)            amqp://guest:guest@127.0.0.1:PORT/
   natstest.URL(p)                nats://127.0.0.1:PORT

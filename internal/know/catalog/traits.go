@@ -11,8 +11,8 @@ import (
 
 // Traits are what the entries of a library's functions do not say.
 type Traits struct {
-	// IsSQL reports whether the library is one for SQL databases.
-	IsSQL bool
+	// IsSQL reports whether the library is one for SQL databases, and IsRedis whether it is a client of Redis.
+	IsSQL, IsRedis bool
 	// StructTag is the key of the struct tags that it reads.
 	StructTag string
 	// Driver is the value for scaffold's -driver flag.
@@ -58,6 +58,7 @@ var (
 var traits = sync.OnceValue(func() map[string]Traits {
 	return readTable("traits.yaml", traitsFile, []field[Traits]{
 		truthField("sql", "", func(t *Traits) *bool { return &t.IsSQL }),
+		truthField("redis", "", func(t *Traits) *bool { return &t.IsRedis }),
 		textField("struct-tag", "", func(t *Traits) *string { return &t.StructTag }),
 		textField("driver", "", func(t *Traits) *string { return &t.Driver }),
 		textField("recipe", "", func(t *Traits) *string { return &t.Recipe }),

@@ -27,3 +27,4 @@ xorm: {sql: true, struct-tag: xorm}
 # Other stores.
 mongo-driver: {recipe: MongoDB, struct-tag: bson}
 dynamodb guregu-dynamo ddb: {recipe: DynamoDB}
+go-redis go-redis-v7 go-zero-redis redigo rueidis valkey-go: {redis: true}

@@ -33,7 +33,13 @@ func Tests() []Test {
 }
 
 // Source returns the whole file of the test.
-func (t Test) Source() string { return strings.TrimSpace(excerpts()[t.excerpt()]) + "\n" }
+func (t Test) Source() string { return strings.TrimSpace(excerpts()[t.excerpt()]) + "\n" + otherStores }
+
+// otherStores ends each example, since those are written for PostgreSQL.
+const otherStores = `
+// On MySQL or MariaDB, add "Database: mysqltest.Database" to the Service. p.URL()
+// is then a DSN. If the service uses Redis, give it redistest.Addr(p) in Start.
+`
 
 func (t Test) excerpt() string { return "test/" + string(t.Name) }
 
@@ -43,7 +49,7 @@ func TestFor(f *finding.Finding, s Service) finding.TestName {
 	switch {
 	case name == finding.ConfirmationTest && len(s.Databases) == 0 && hasTestBroker(f, s):
 		return name // it needs no database
-	case !hasPostgres(f, s):
+	case !hasTestStore(f, s):
 		return ""
 	case name == finding.JobTest, name == finding.DuplicateTest, name == finding.OrderTest:
 		return name // these call a function, and so suit any broker
@@ -84,13 +90,14 @@ func testOfCategory(f *finding.Finding) finding.TestName {
 	return ""
 }
 
-// hasPostgres reports whether the write of f may go to PostgreSQL or, if f has none, whether the service uses it.
-func hasPostgres(f *finding.Finding, s Service) bool {
-	switch store := WriteOf(f).Store; {
-	case catalog.TraitsOf(store).Driver == "pgx":
+// hasTestStore reports whether the write of f may go to a store that the library has or, if f has none, whether the service uses one.
+func hasTestStore(f *finding.Finding, s Service) bool {
+	store := WriteOf(f).Store
+	switch traits := catalog.TraitsOf(store); {
+	case traits.Driver == "pgx", traits.IsRedis:
 		return true
-	case store == "", catalog.TraitsOf(store).IsSQL:
-		return slices.Contains(s.Databases, "postgres")
+	case store == "", traits.IsSQL:
+		return slices.Contains(s.Databases, "postgres") || slices.Contains(s.Databases, "mysql")
 	}
 	return false
 }
