@@ -16,15 +16,16 @@ import (
 var (
 	tables = flag.Int("tables", 10, "the number of tables in TestTenStatements")
 	rows   = flag.Int("rows", 100, "the number of rows in each of them")
+	items  = flag.Int("items", 10, "the number of items, of 100 bytes each, in the JSON that it stores")
+	sent   = flag.Int("messages", 2, "the number of its messages")
 )
 
 // BenchmarkTest times whole test programs, with the start of their server.
 func BenchmarkTest(b *testing.B) {
-	for _, size := range [][2]int{{10, 100}, {100, 100}, {10, 1000}} {
-		b.Run(fmt.Sprintf("tables=%d/rows=%d", size[0], size[1]), func(b *testing.B) {
+	for _, size := range strings.Fields("tables=10 tables=100 tables=1000 rows=1000 rows=10000 items=100 items=1000 items=10000 messages=20") {
+		b.Run(size, func(b *testing.B) {
 			for range b.N {
-				cmd := exec.Command(os.Args[0], "-test.run", "^TestTenStatements$", fmt.Sprint("-tables=", size[0]), fmt.Sprint("-rows=", size[1]))
-				if output, err := cmd.CombinedOutput(); err != nil {
+				if output, err := exec.Command(os.Args[0], "-test.run", "^TestTenStatements$", "-"+size).CombinedOutput(); err != nil {
 					b.Fatalf("%v\n%s", err, output)
 				}
 			}
@@ -32,15 +33,23 @@ func BenchmarkTest(b *testing.B) {
 	}
 }
 
-// TestTenStatements sends two messages to a handler that makes ten statements for each.
+// TestTenStatements sends messages to a handler that makes ten statements for each.
 func TestTenStatements(t *testing.T) {
+	var ids, list []string
+	for i := range *sent {
+		ids = append(ids, fmt.Sprint("m", i+1))
+	}
+	for i := range *items {
+		list = append(list, fmt.Sprintf(`{"sku": "s-%d", "name": "a red pencil, size %[1]d", "cents": %[1]d, "made": "2026-01-02T03:04:05Z"}`, i))
+	}
+	body := `{"items": [` + strings.Join(list, ",") + `]}`
 	deliverytest.Service[string]{
 		Setup: func(db *sql.DB, _ string) error {
 			var schema strings.Builder
 			for i := range *tables {
 				fmt.Fprintf(&schema, "CREATE TABLE t%d (id int PRIMARY KEY, n int DEFAULT 0); INSERT INTO t%[1]d (id) SELECT generate_series(1, %d);", i, *rows)
 			}
-			_, err := db.Exec(schema.String() + "CREATE TABLE inbox (id text PRIMARY KEY)")
+			_, err := db.Exec(schema.String() + "CREATE TABLE inbox (id text PRIMARY KEY, body jsonb)")
 			return err
 		},
 		Start: func(p *deliverytest.Process) (deliverytest.Handler[string], error) {
@@ -51,7 +60,7 @@ func TestTenStatements(t *testing.T) {
 					return err
 				}
 				defer tx.Rollback()
-				if err := tx.QueryRow(`INSERT INTO inbox VALUES ($1) ON CONFLICT DO NOTHING RETURNING id`, id).Scan(&id); err == sql.ErrNoRows {
+				if err := tx.QueryRow(`INSERT INTO inbox VALUES ($1, $2) ON CONFLICT DO NOTHING RETURNING id`, id, body).Scan(&id); err == sql.ErrNoRows {
 					return nil
 				} else if err != nil {
 					return err
@@ -64,5 +73,5 @@ func TestTenStatements(t *testing.T) {
 				return tx.Commit()
 			}, err
 		},
-	}.Messages(t, "m1", "m2")
+	}.Messages(t, ids...)
 }

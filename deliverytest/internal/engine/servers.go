@@ -248,7 +248,7 @@ func (r *run) snapshot() (result.Result, error) {
 		all = append(all, parts...)
 	}
 	clock.Ended = time.Now()
-	return all.At(clock), r.err()
+	return all.Exposed(slices.Concat(r.Ignore, r.DeadLetters)).At(clock), r.err()
 }
 
 func (r *run) snapshotUnless(err error) (result.Result, error) {

@@ -20,7 +20,7 @@ type Request struct {
 func RequestRow(url map[string]string, body []byte) Row {
 	row := Row{}
 	if len(body) > 0 {
-		row = Envelope("", "", nil, body)
+		row = Envelope("", "", nil, body).unfolded()
 	}
 	for name, value := range url {
 		row[name] = quote(textOf([]byte(value)))

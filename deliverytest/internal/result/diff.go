@@ -94,6 +94,13 @@ func (d Difference) IsDelay() bool { return isWithin(d.Is, day) && isWithin(d.Sh
 // Diff returns what keeps got from being want, sorted by source: topics come first, and inboxes and IDs last.
 // It leaves out the order of messages; see [Masks.Reordered].
 func (m *Masks) Diff(want, got Result) []Difference {
+	if m.agreeFolded(want, got, func(want, got Result) bool { return len(m.diff(want, got)) == 0 }) {
+		return nil
+	}
+	return m.diff(want.unfolded(), got.unfolded())
+}
+
+func (m *Masks) diff(want, got Result) []Difference {
 	a, b := m.split(want), m.split(got)
 	matchTimes(a, b)
 	masked, copies := render(b, ownMask), map[key][]bool{}

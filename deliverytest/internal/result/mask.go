@@ -32,6 +32,8 @@ type Masks struct {
 	fixed map[time.Time]bool
 	// unordered holds the topics whose messages have no fixed order.
 	unordered map[string]bool
+	// inert holds each word for which [Masks.isInert] has held since the last run was learned.
+	inert *sync.Map
 }
 
 // A word is a literal of a field, or a piece of one. The name of the field includes its source, and is empty for a UUID.
@@ -65,7 +67,7 @@ func (s spread) mask() string { return fmt.Sprintf("<about %.6g>", (s.lo+s.hi)/2
 func NewMasks(seed map[string][]string, messages string) *Masks {
 	m := &Masks{
 		messages: messages, given: map[string]bool{}, seeded: map[string]bool{},
-		seen: map[word]frequency{}, fields: map[string]habit{}, fixed: map[time.Time]bool{}, unordered: map[string]bool{},
+		seen: map[word]frequency{}, fields: map[string]habit{}, fixed: map[time.Time]bool{}, unordered: map[string]bool{}, inert: new(sync.Map),
 	}
 	keep := func(text string, isMessage bool) {
 		for _, token := range tokens.FindAllString(text, -1) {
@@ -78,7 +80,7 @@ func NewMasks(seed map[string][]string, messages string) *Masks {
 		}
 	}
 	keep(messages, true)
-	for _, e := range (Seed{}).Changes(seed) {
+	for _, e := range (Seed{}).Changes(seed).unfolded() {
 		for name, literal := range e.Row {
 			if w := (word{e.Source + "." + name, literal}); m.seen[w] == never {
 				m.seen[w], m.seeded[literal] = always, true
@@ -120,7 +122,7 @@ func (s sample) size() (n int) {
 
 func samplesOf(results []Result) map[string]sample {
 	samples := map[string]sample{}
-	for _, e := range slices.Concat(results...) {
+	for _, e := range slices.Concat(results...).unfolded() {
 		for name, literal := range e.Row {
 			field := e.Source + "." + name
 			if samples[field] == nil {
@@ -164,7 +166,8 @@ func (m *Masks) Learn(first, other []Result) {
 		}
 		m.fields[field] = f
 	}
-	for _, r := range m.splitLocked(slices.Concat(first...)) {
+	m.inert = new(sync.Map)
+	for _, r := range m.splitLocked(slices.Concat(first...).unfolded()) {
 		r.each(func(_ string, p *part) {
 			if p.kind == instant && p.unit == 0 {
 				m.fixed[p.at.UTC()] = true

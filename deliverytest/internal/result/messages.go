@@ -106,7 +106,15 @@ func isOfEntity(e Entry, name string, r Result) bool {
 }
 
 // Reordered returns a difference for each topic on which got has the first copies of two messages about one entity in another order than want.
-func (m *Masks) Reordered(want, got Result) (list []Difference) {
+func (m *Masks) Reordered(want, got Result) []Difference {
+	isAny := func(_, _ Row) bool { return true }
+	if !got.HasMessages() || m.agreeFolded(want, got, func(want, got Result) bool { return len(m.diff(want, got))+len(m.reordered(want, got, isAny)) == 0 }) {
+		return nil
+	}
+	return m.reordered(want.unfolded(), got.unfolded(), m.isSameEntity)
+}
+
+func (m *Masks) reordered(want, got Result, isSameEntity func(a, b Row) bool) (list []Difference) {
 	a, b := m.split(want), m.split(got)
 	matchTimes(a, b)
 	positions, numberedWant := map[key][]int{}, render(a, ownMask)
@@ -123,7 +131,7 @@ func (m *Masks) Reordered(want, got Result) (list []Difference) {
 		}
 		at := positions[k][0]
 		early := slices.IndexFunc(sent[e.Source], func(other int) bool {
-			return other > at && m.isSameEntity(numberedWant[other].Row, numberedWant[at].Row)
+			return other > at && isSameEntity(numberedWant[other].Row, numberedWant[at].Row)
 		})
 		if early >= 0 && !slices.ContainsFunc(list, func(d Difference) bool { return d.Source == e.Source }) {
 			first := withoutNumbers(numberedWant)[sent[e.Source][early]]

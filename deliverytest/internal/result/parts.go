@@ -101,6 +101,9 @@ func (m *Masks) splitLocked(r Result) (rows []row) {
 	}) {
 		all := map[string][]part{}
 		for name, literal := range e.Row {
+			if m.isInert(e, name) {
+				continue
+			}
 			if parts := m.partsOf(e.Source+"."+name, literal, e.Clock); len(parts) > 1 || len(parts) == 1 && parts[0].kind != plain {
 				all[name] = parts
 			}

@@ -37,7 +37,7 @@ func (x Recorder) hidden(r Result) Result {
 
 // Record returns the file for r.
 func (x Recorder) Record(r Result) *File {
-	rows := x.split(r.Without(x.Ignored))
+	rows := x.split(r.unfolded().Without(x.Ignored))
 	matchTimes(rows, nil)
 	places := x.places(rows)
 	f := &File{Version: FileVersion, entries: collapse(x.hidden(render(rows, func(p *part) string {
@@ -154,7 +154,7 @@ func (x Recorder) Diff(f *File, r Result) []Difference {
 	}
 	want, clock := f.entries.Without(x.Ignored), r[0].Clock
 	translate := func(r Result) (_, _ Result) {
-		r = r.Without(x.Ignored, f.Unknown())
+		r = r.unfolded().Without(x.Ignored, f.Unknown())
 		if f.Version == 1 {
 			return want, x.asVersion1(want, r)
 		}

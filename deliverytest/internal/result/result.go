@@ -22,7 +22,7 @@ const (
 )
 
 // A Row maps each column to a JSON literal. A column that holds JSON is replaced by its
-// fields, with names such as "payload.items.0.sku".
+// fields, with names such as "payload.items.0.sku", unless it is large; see large.go.
 type Row map[string]string
 
 // An Entry is a row of a table, a message to a topic, or a part of a state.
@@ -61,7 +61,7 @@ func (s Seed) Changes(tables map[string][]string) (changes Result) {
 		for table, rows := range from {
 			for row, count := range rows {
 				for range count - without[table][row] {
-					changes = append(changes, Entry{Source: table, Row: flatten("value", []byte(row)), IsRemoved: isRemoved})
+					changes = append(changes, Entry{Source: table, Row: rowForm{isTable: true, folds: true}.read("value", []byte(row)), IsRemoved: isRemoved})
 				}
 			}
 		}
@@ -77,12 +77,13 @@ func Message(body any) (Row, error) {
 		body = textOf(raw)
 	}
 	encoded, err := json.Marshal(body)
-	return flatten("body", encoded), err
+	return rowForm{folds: true}.read("body", encoded), err
 }
 
 // Describe returns the text of a message of the test.
 func Describe(message any) string {
 	row, err := Message(message)
+	row = row.unfolded()
 	maps.DeleteFunc(row, func(name, _ string) bool { return strings.HasSuffix(name, encodingField) })
 	switch {
 	case err != nil, row["body"] == "{}": // it has a function, or no exported field
@@ -108,7 +109,7 @@ const ExpiresField = "(expires)"
 func Envelope(key, id string, headers map[string]string, body []byte) Row {
 	row := protobufFields(body)
 	if row == nil {
-		row = flatten("body", []byte(quote(textOf(body))))
+		row = rowForm{folds: true}.read("body", []byte(quote(textOf(body))))
 	}
 	add := func(name, value string) {
 		if value != "" {
@@ -123,30 +124,32 @@ func Envelope(key, id string, headers map[string]string, body []byte) Row {
 	return row
 }
 
-// flatten returns the fields of a JSON object. Any other value becomes the field name.
-func flatten(name string, encoded []byte) Row {
+// A rowForm says how JSON becomes a row: whether its outer fields are columns, and whether large values stay folded.
+type rowForm struct{ isTable, folds bool }
+
+// flatten returns all fields of a JSON object that is no message. Any other value becomes the field name.
+func flatten(name string, encoded []byte) Row { return rowForm{isTable: true}.read(name, encoded) }
+
+func (form rowForm) read(name string, encoded []byte) Row {
 	row := Row{}
-	row.add("", encoded, name != "body")
+	row.add("", encoded, form)
 	if value, ok := row[""]; ok {
 		return Row{name: value}
 	}
 	return row
 }
 
-func (r Row) add(name string, value json.RawMessage, isTable bool) {
+func (r Row) add(name string, value json.RawMessage, form rowForm) {
 	below := func(key string) string { return strings.TrimPrefix(name+"."+key, ".") }
-	var fields map[string]json.RawMessage
-	var elements []json.RawMessage
 	var text string
-	switch value = bytes.TrimSpace(value); {
+	value = bytes.TrimSpace(value)
+	switch names, parts := partsIn(value); {
 	case len(value) == 0:
-	case value[0] == '{' && json.Unmarshal(value, &fields) == nil && len(fields) > 0:
-		for key, field := range fields {
-			r.add(below(key), field, isTable)
-		}
-	case value[0] == '[' && json.Unmarshal(value, &elements) == nil && len(elements) > 0:
-		for i, element := range elements {
-			r.add(below(strconv.Itoa(i)), element, isTable)
+	case form.folds && name != "" && len(parts) > 0 && len(value) >= large && !slices.ContainsFunc(parts, func(p json.RawMessage) bool { return len(p) >= large }):
+		r[name] = string(value)
+	case len(parts) > 0:
+		for i, part := range parts {
+			r.add(below(names(i)), part, form)
 		}
 	case value[0] == '"' && json.Unmarshal(value, &text) == nil:
 		text, encoding := decode(text)
@@ -155,12 +158,28 @@ func (r Row) add(name string, value json.RawMessage, isTable bool) {
 			return
 		}
 		// Readers do not notice whether a whole body or column is text or bytes.
-		if r.add(name, []byte(text), isTable); encoding == "base64" || strings.Contains(name, ".") || name != "" && !isTable {
+		if r.add(name, []byte(text), form); encoding == "base64" || strings.Contains(name, ".") || name != "" && !form.isTable {
 			r[below(encodingField)] = quote(encoding)
 		}
 	default:
 		r[name] = string(value)
 	}
+}
+
+// partsIn returns the fields of an object or the elements of an array, and a function for their names.
+func partsIn(value json.RawMessage) (names func(int) string, parts []json.RawMessage) {
+	var fields map[string]json.RawMessage
+	switch {
+	case bytes.HasPrefix(value, []byte("[")) && json.Unmarshal(value, &parts) == nil:
+		return strconv.Itoa, parts
+	case bytes.HasPrefix(value, []byte("{")) && json.Unmarshal(value, &fields) == nil:
+		keys := sortedKeys(fields)
+		for _, key := range keys {
+			parts = append(parts, fields[key])
+		}
+		return func(i int) string { return keys[i] }, parts
+	}
+	return nil, nil
 }
 
 // decode undoes the encodings of bytes: that of bytea, and that of Go if they hold a JSON object.
