@@ -21,13 +21,14 @@ var mayImport = map[string][]string{
 	"internal/result":        {},
 	"internal/source":        {},
 	"internal/step":          {},
+	"internal/migration":     {},
 	"internal/step/steptest": {"step"},
 	"internal/fault":         {"step"},
 	"internal/plan":          {"step", "fault"},
 	"internal/idle":          {"step", "fault", "result"},
 	"internal/judge":         {"step", "fault", "result", "plan"},
 	"internal/engine":        {"step", "fault", "result", "plan", "idle", "judge", "command", "closed"},
-	".":                      {"step", "result", "plan", "judge", "engine", "postgres", "web", "closed", "source"},
+	".":                      {"step", "result", "plan", "judge", "engine", "postgres", "web", "closed", "source", "command", "migration"},
 }
 
 var (

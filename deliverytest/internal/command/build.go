@@ -65,7 +65,7 @@ func (b *Builder) Build(s Source) (Binary, error) {
 		return binary, nil
 	}
 	touchModules(s.Path)
-	os.Stat(asInput(s.Path))
+	os.Stat(AsInput(s.Path))
 	switch info, err := os.Stat(s.Path); {
 	case err != nil:
 		return Binary{}, err

@@ -25,8 +25,8 @@ func moduleOf(path string) string {
 	return ""
 }
 
-// asInput returns a name for an absolute path that starts in the module of the test, since the cache ignores all others.
-func asInput(path string) string {
+// AsInput returns a name for an absolute path that starts in the module of the test, since the cache ignores all others.
+func AsInput(path string) string {
 	root, rootErr := filepath.EvalSymlinks(testModule)
 	rel, err := filepath.Rel(root, path)
 	if testModule == "" || rootErr != nil || err != nil {
@@ -52,15 +52,15 @@ var notInputs = []string{".git", ".hg", ".jj", ".svn", "node_modules", "vendor"}
 
 // touchTree only lists each directory, since the cache then checks the size and time of each entry.
 func touchTree(dir string, isRoot bool) {
-	entries, _ := os.ReadDir(asInput(dir))
+	entries, _ := os.ReadDir(AsInput(dir))
 	if !isRoot && slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return e.Name() == "go.mod" }) {
 		return
 	}
 	for _, e := range entries {
 		switch path := filepath.Join(dir, e.Name()); {
 		case e.Type()&fs.ModeSymlink != 0:
-			if info, err := os.Stat(asInput(path)); err == nil && info.IsDir() {
-				os.ReadDir(asInput(path)) // it may lead back, so what is below is left out
+			if info, err := os.Stat(AsInput(path)); err == nil && info.IsDir() {
+				os.ReadDir(AsInput(path)) // it may lead back, so what is below is left out
 			}
 		case e.IsDir() && !slices.Contains(notInputs, e.Name()):
 			touchTree(path, false)
@@ -74,9 +74,9 @@ func touchSources(packages []listed) {
 		if !p.Module.Main && p.Module.Replace == nil {
 			continue
 		}
-		os.Stat(asInput(p.Module.GoMod))
+		os.Stat(AsInput(p.Module.GoMod))
 		for _, name := range slices.Concat([]string{"."}, p.GoFiles, p.CgoFiles, p.EmbedFiles) {
-			os.Stat(asInput(filepath.Join(p.Dir, name)))
+			os.Stat(AsInput(filepath.Join(p.Dir, name)))
 		}
 	}
 }

@@ -5,12 +5,7 @@
 package wallets
 
 import (
-	"context"
 	"database/sql"
-	"errors"
-	"fmt"
-	"net/http"
-	"strings"
 	"testing"
 
 	"github.com/deliverylint/deliverylint/deliverytest"
@@ -25,7 +20,7 @@ import (
 // If a message causes the change, and not a request, send it as the example
 // "acknowledgement" does. Each address of the program must be one from p.
 func TestPayments(t *testing.T) {
-	deliverytest.Service[string]{
+	deliverytest.Service[deliverytest.Request]{
 		Setup: func(db *sql.DB, url string) error {
 			if err := Migrate(url); err != nil { // all of the service's own migrations
 				return err
@@ -33,32 +28,16 @@ func TestPayments(t *testing.T) {
 			_, err := db.Exec(`INSERT INTO wallets (id, cents) VALUES ('ann', 500)`)
 			return err
 		},
-		Start: func(p *deliverytest.Process) (deliverytest.Handler[string], error) {
-			port := p.FreePort()
-			post := func(ctx context.Context, body string) error {
-				url := fmt.Sprintf("http://127.0.0.1:%d/payments", port)
-				request, _ := http.NewRequestWithContext(ctx, "POST", url, strings.NewReader(body))
-				request.Header.Set("Content-Type", "application/json")
-				response, err := http.DefaultClient.Do(request)
-				if err != nil {
-					return err
-				}
-				if response.Body.Close(); response.StatusCode >= 300 {
-					return errors.New(response.Status)
-				}
-				return nil
-			}
-			return post, p.Run(deliverytest.Program{
+		Start: func(p *deliverytest.Process) (deliverytest.Handler[deliverytest.Request], error) {
+			return p.Sender(8080), p.Run(deliverytest.Program{
 				Path: "./cmd/payments",
-				Port: port,
-				Env: []string{
-					"DATABASE_URL=" + p.URL(),
-					"KAFKA_BROKERS=" + kafkatest.Addr(p, "payments"),
-					fmt.Sprint("PORT=", port),
-				},
+				Port: 8080,
+				Env:  []string{"DATABASE_URL=" + p.URL(), "KAFKA_BROKERS=" + kafkatest.Addr(p, "payments"), "PORT=8080"},
 			})
 		},
-	}.Requests(t, `{"wallet": "ann", "cents": 100}`, `{"wallet": "ann", "cents": 30}`)
+	}.Requests(t,
+		deliverytest.Request{Path: "/payments", Body: `{"wallet": "ann", "cents": 100}`},
+		deliverytest.Request{Path: "/payments", Body: `{"wallet": "ann", "cents": 30}`})
 }
 
 //example:end
