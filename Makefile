@@ -247,9 +247,10 @@ site:
 	cd test/site && $(GO) run . -root ../.. -out ../../site
 
 # Static binaries for each platform, and their checksums, below dist/. The version in
-# them is the tag of the commit, or says that there is none.
+# them is the tag of the commit, or says that there is none. With a tag, the test library gets its own.
 release: test-all catalog-newest test-latest-go test-windows
 	GOTOOLCHAIN=$(LATEST_GO) .ci/release dist
+	.ci/tags
 
 clean:
 	rm -rf bin dist site

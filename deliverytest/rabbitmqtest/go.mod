@@ -3,7 +3,7 @@ module github.com/deliverylint/deliverylint/deliverytest/rabbitmqtest
 go 1.22
 
 require (
-	github.com/deliverylint/deliverylint/deliverytest v0.0.0
+	github.com/deliverylint/deliverylint/deliverytest v0.0.0-00010101000000-000000000000
 	github.com/rabbitmq/amqp091-go v1.10.0
 )
 

@@ -54,6 +54,20 @@ func TestReadme(t *testing.T) {
 	sh.expect("go test", "PASS\n...", 0)
 }
 
+// TestTags installs each further module of the library by itself, from a release.
+func TestTags(t *testing.T) {
+	t.Parallel()
+	sh := newUser(t)
+	sh.console("\n$ " + strings.Replace(indented(t, "../../docs/testing.md", "git config")[0], "URL-OF-YOUR-COPY", "file://$CLONE", 1))
+	sh.console("\n$ export GOPRIVATE=github.com/deliverylint")
+	sh.expect(`git -C "$CLONE" tag v0.99.0 && "$CLONE/.ci/tags" >/dev/null && "$CLONE/.ci/tags"`, "To publish: git push origin v0.99.0 deliverytest/v0.99.0 ...", 0)
+	for module, oldestGo := range map[string]string{"kafkatest": "1.25.0", "natstest": "1.24.0", "rabbitmqtest": "1.22", "mysqltest": "1.22", "redistest": "1.22"} {
+		path := "github.com/deliverylint/deliverylint/deliverytest/" + module
+		sh.expect("printf 'module m\\ngo 1.22\\n' >go.mod && go get "+path+"@latest && go list -deps "+path+" >/dev/null", "", 0)
+		sh.expect("go list -m -f '{{.GoVersion}}'", oldestGo, 0)
+	}
+}
+
 // newUser returns a shell in a new directory with the files of the given ones. Its environment has
 // a database server, and in $CLONE a copy of this repository to install the library from.
 //
@@ -78,7 +92,7 @@ func newUser(t *testing.T, dirs ...string) *shell {
 
 	// The checkout itself may be shallow, lack the branch main, or have uncommitted changes.
 	clone := filepath.Join(home, "deliverylint")
-	for _, dir := range []string{"deliverytest", "test/scaffold/testdata/tutorial"} {
+	for _, dir := range []string{"deliverytest", "test/scaffold/testdata/tutorial", ".ci"} {
 		must(t, os.CopyFS(filepath.Join(clone, dir), os.DirFS(filepath.Join("../..", dir))))
 	}
 	write(t, filepath.Join(clone, "go.mod"), read(t, "../../go.mod"))

@@ -49,11 +49,10 @@ Install it from your copy of deliverylint's repository, such as file:///a/clone:
   git config --global url."URL".insteadOf https://github.com/deliverylint/deliverylint
   export GOPRIVATE=github.com/deliverylint
   lib=github.com/deliverylint/deliverylint/deliverytest
-  go mod edit -exclude $lib@v0.0.0        # a placeholder in the other modules
   go get $lib@main $lib/kafkatest@main    # and each other module that you need
-That raises your go line to 1.22, or with Kafka or NATS to 1.26, and may upgrade
-your client. To avoid it, put the tests into a module of their own, run them
-with go test -count=1, and add its directory to paths.exclude in the settings.
+That raises your go line to 1.22, with NATS to 1.24 or with Kafka to 1.25, and may
+upgrade your client. So put the tests of a program into a module of their own,
+and add its directory to paths.exclude in the settings.
 
 PostgreSQL must be installed, or named by a URL in DELIVERYTEST_POSTGRES. With
 Database: mysqltest.Database, that is MySQL or MariaDB, and DELIVERYTEST_MYSQL.
