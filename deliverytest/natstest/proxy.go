@@ -5,7 +5,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"io"
 	"net"
 	"strconv"
@@ -264,6 +263,10 @@ func (x *connection) carryAnswers() {
 	}
 }
 
+// lateness is that of a late answer. A lost connection would not end the wait of a client either: only its timeout
+// does, which is 5 s by default. One that waits for longer gets its answer, and has no reason to publish again.
+const lateness = 8 * time.Second
+
 // deliver returns what the client gets for a message of the server.
 func (x *connection) deliver(o operation) operation {
 	o.renameHeader(hiddenID, jetstream.MsgIDHeader)
@@ -271,7 +274,9 @@ func (x *connection) deliver(o operation) operation {
 	case step.Cut:
 		x.conn.Close()
 	case step.Fail:
-		o.raw = fmt.Appendf(nil, "MSG %s %d\r\n%s\r\n", strings.Join(o.args, " "), len(refusal), refusal)
+		late := o.raw
+		time.AfterFunc(lateness, func() { x.conn.Write(late) })
+		o.raw = nil
 	}
 	if reply := o.args[len(o.args)-1]; strings.HasPrefix(reply, ackPrefix) {
 		return o.withSubject(reply, x.shownReceipt(o, reply))
@@ -289,9 +294,9 @@ func (x *connection) noteMessage(o operation) step.Verdict {
 	var stored jetstream.PubAck
 	switch {
 	case after != nil && json.Unmarshal(o.body, &stored) == nil && stored.Sequence > 0 && !stored.Duplicate:
-		return after(step.Answer{Outcome: step.Stored})
+		return after(step.Answer{Outcome: step.Stored, Lateness: lateness})
 	case after != nil:
-		return after(step.Answer{})
+		return after(step.Answer{Lateness: lateness})
 	case strings.HasPrefix(reply, ackPrefix):
 		x.gate.Note("is delivered a message to " + subject)
 		x.mu.Lock()

@@ -27,7 +27,7 @@ func TestProxy(t *testing.T) {
 				return err
 			}
 			defer conn.Close()
-			js, err := jetstream.New(conn, jetstream.WithDefaultTimeout(patience))
+			js, err := jetstream.New(conn, jetstream.WithDefaultTimeout(lateness/2))
 			if err == nil {
 				_, err = js.Publish(ctx, "t", nil)
 			}

@@ -3,13 +3,17 @@ package delivery
 import (
 	"context"
 	"database/sql"
+	"errors"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/deliverylint/deliverylint/deliverytest"
 	"github.com/deliverylint/deliverylint/deliverytest/kafkatest"
@@ -71,6 +75,25 @@ func lateAnswerCases() []testCase {
 			return run(ctx, a.db, `INSERT INTO outbox (body) VALUES ($1)`, body)
 		}, leasing(set))
 	}
+	// publishing sends a message without an ID to JetStream, and once more after some errors.
+	publishing := func(repeats func(error) bool) service {
+		return service{Start: func(p *deliverytest.Process) (deliverytest.Handler[event], error) {
+			conn, err := nats.Connect(natstest.URL(p), nats.Timeout(time.Minute))
+			if err != nil {
+				return nil, err
+			}
+			p.Cleanup(conn.Close)
+			js, _ := jetstream.New(conn)
+			_, err = js.CreateStream(context.Background(), jetstream.StreamConfig{Name: "sold"})
+			return func(ctx context.Context, _ event) error {
+				_, err := js.Publish(ctx, "sold", []byte("sold"))
+				if repeats(err) {
+					_, err = js.Publish(ctx, "sold", []byte("sold"))
+				}
+				return err
+			}, err
+		}}
+	}
 	const late = "^(message|request)_1$/^late_answer"
 	return []testCase{
 		{name: "keepsClaim", only: late, test: messages(releasing(false))},
@@ -78,6 +101,8 @@ func lateAnswerCases() []testCase {
 		{name: "singleConnection", fails: "message 1 is never acknowledged", test: messages(single)},
 		{name: "retriesWithKey", test: requests(retrying(true))},
 		{name: "retriesWithoutKey", fails: `bank charge takes effect.*is 200, but should be 100`, test: requests(retrying(false))},
+		{name: "repeatsRefusal", only: late, test: requests(publishing(func(err error) bool { return errors.As(err, new(*jetstream.APIError)) }))},
+		{name: "repeatsTimeout", only: late, fails: "the topic sold gets a second copy", test: requests(publishing(func(err error) bool { return errors.Is(err, context.DeadlineExceeded) }))},
 		{name: "fallbackLeases", test: requests(fallback("due = now() + interval '5 minutes'"))},
 		{name: "fallbackMarksFirst", fails: "fails once, and then the process crashes before relay publish orders.placed, .*never gets", test: requests(fallback("sent_at = now()"))},
 	}
@@ -106,6 +131,7 @@ func operationCases() (cases []testCase) {
 		{"nats no-reconnect", cut, `does not connect to NATS again.*Accept\("cut connection: stall"`},
 		{"nats memory", cut, "does not subscribe to sales.*forgets the stream SALES"},
 		{"amqp idles", cut, "does not consume from a queue"},
+		{"amqp dials-once", cut, "does not consume from a queue"}, {"amqp dials-again", cut},
 		{"kafka consumes-once", "message_2/^rebalance", "group rebalances before message 2, the program does not join its group again"},
 		{"kafka retries-unreadable", backlog + "^unreadable", "an unreadable message waits before message 1, the program does not commit"},
 		{"relay needs-listener", firstRequest + "^outage_at_DELETE", "does not repeat its poll"},

@@ -184,7 +184,7 @@ func (f function) relayWork(message int) (*work, error) {
 
 func (f function) checkTime(c *call, multiple time.Duration) error {
 	f.mu.Lock()
-	limit, isRace, isRelay := f.watch.Timeout, f.rivals != nil, f.turn != nil && f.turn.work != nil && f.turn.work.IsRelay
+	limit, isRace, isRelay := f.watch.Timeout+f.watch.Lateness, f.rivals != nil, f.turn != nil && f.turn.work != nil && f.turn.work.IsRelay
 	f.mu.Unlock()
 	hint := ""
 	switch {

@@ -82,7 +82,10 @@ func (r *run) publish(through *Process, s step.Step) (step.Verdict, step.After) 
 		r.mu.Lock()
 		defer r.mu.Unlock()
 		p.Answered(q, a, time.Now())
-		p.isSevered = p.isSevered || effect.After == step.Fail
+		if effect.After == step.Fail {
+			p.isSevered = true
+			p.MissesAnswer(a.Lateness, time.Now())
+		}
 		if a.Outcome == step.Forwarded && p.work != nil {
 			p.work.Unrouted[m.Topic] = true
 		}

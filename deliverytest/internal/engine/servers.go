@@ -186,7 +186,7 @@ const anHour, aDay = time.Hour + 7*time.Minute + 13*time.Second, 24*time.Hour + 
 func (r *run) age(by time.Duration) error {
 	r.locked(func() {
 		if r.clock.Aged = append(slices.Clip(r.clock.Aged), by); r.subject.mayLease() {
-			r.story.Event(judge.Nobody, map[time.Duration]string{anHour: "an hour", aDay: "a day"}[by]+" passes in the database, so that leases and backoffs end", "")
+			r.story.Event(judge.Nobody, map[time.Duration]string{anHour: "an hour", aDay: "a day"}[by]+" passes, so that stored leases and backoffs end", "")
 		}
 	})
 	fixed := r.masks.FixedTimes(time.Now().Add(-2 * aDay))

@@ -39,7 +39,7 @@ type Tracker struct {
 	transactions map[step.Session]transaction
 	// rounds has an entry for the shape of each statement that it has made, and that is no step.
 	rounds map[string]round
-	// expired is the last time that its messages were taken from it.
+	// expired is the last time that its messages were taken from it, or the end of a time in which they must not be.
 	expired time.Time
 }
 
@@ -146,6 +146,11 @@ func (t *Tracker) Answered(q Request, a step.Answer, now time.Time) (hasFoundWor
 		delete(t.transactions, q.Session)
 	}
 	return hasFoundWork
+}
+
+// MissesAnswer records that the process may wait for an answer for the given time, with its message in its hands.
+func (t *Tracker) MissesAnswer(lateness time.Duration, now time.Time) {
+	t.watch.Lateness, t.expired = lateness, now.Add(lateness)
 }
 
 // IsBusy reports whether a step is under way.

@@ -55,6 +55,8 @@ type Watch struct {
 	// IsStranded reports whether a relay has met the fault, and has left a row unfinished.
 	IsStranded bool
 
+	// Lateness is that of an answer which a proxy holds back.
+	Lateness time.Duration
 	// HoldsRelay is set while the polls of a relay are held back, so that its rows pile up.
 	HoldsRelay bool
 
@@ -62,8 +64,8 @@ type Watch struct {
 	aged *step.Work
 }
 
-// Slack returns how much longer than usual the program may be silent: its loops are slow, or it backs off.
-func (w *Watch) Slack() time.Duration { return 2*w.period() + 2*w.lag + 3*w.Fault.Backoff }
+// Slack returns how much longer than usual the program may be silent: its loops are slow, it backs off, or it waits for an answer.
+func (w *Watch) Slack() time.Duration { return 2*w.period() + 2*w.lag + 3*w.Fault.Backoff + w.Lateness }
 
 // Patience returns the time after which silence confirms a wrong result.
 func (w *Watch) Patience() time.Duration {

@@ -1,5 +1,7 @@
 package step
 
+import "time"
+
 // InjectedFailure is the text of the error that a failed step gets.
 const InjectedFailure = "deliverytest: injected failure"
 
@@ -47,6 +49,8 @@ type Answer struct {
 	Remark string
 	// Outcome is that of a publish, or of a request that writes.
 	Outcome Outcome
+	// Lateness is set if Fail holds back the answer for that long, and gives the client no other sign.
+	Lateness time.Duration
 }
 
 // An Outcome is what has become of a step that sends something.

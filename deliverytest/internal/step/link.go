@@ -19,6 +19,8 @@ type Link struct {
 	mu    sync.Mutex
 	open  map[net.Conn]served // nil after Cut
 	usage Usage
+	// refusals is the number of connections that are still to be turned away after Sever.
+	refusals int
 }
 
 // A served is the state of a connection: how many have come before it, and a channel that is closed when the server has dealt with it.
@@ -53,6 +55,11 @@ func (l *Link) serve(ctx context.Context, conn net.Conn) {
 	defer l.mu.Unlock()
 	if l.open == nil {
 		l.usage.Late++
+		conn.Close()
+		return
+	}
+	if l.refusals > 0 {
+		l.refusals--
 		conn.Close()
 		return
 	}
@@ -92,12 +99,14 @@ func (l *Link) Cut() {
 	l.cancel()
 }
 
-// Sever closes all connections but the first own ones, and returns when the server has dealt with that. It takes new ones.
+// Sever closes all connections but the first own ones, and returns when the server has dealt with that.
+// As a server does that is not back yet, it turns away the first attempt to replace each, and then takes new ones.
 func (l *Link) Sever(own int) {
 	l.mu.Lock()
 	open := maps.Clone(l.open)
-	l.mu.Unlock()
 	maps.DeleteFunc(open, func(_ net.Conn, s served) bool { return s.earlier < own })
+	l.refusals = len(open)
+	l.mu.Unlock()
 	for conn := range open {
 		conn.Close()
 	}

@@ -120,8 +120,8 @@ func answer(m jetstream.Msg, err error) {
 	}
 }
 
-func consumeAMQP() {
-	ch := must(must(amqp.Dial(address)).Channel())
+func consumeQueue(conn *amqp.Connection) {
+	ch := must(conn.Channel())
 	args := amqp.Table{"x-queue-type": "quorum", "x-delivery-limit": 10}
 	if variant != "no-pause" {
 		must(ch.QueueDeclare("parked", true, false, false, false, nil))
@@ -136,8 +136,20 @@ func consumeAMQP() {
 			d.Reject(true)
 		}
 	}
-	if variant == "idles" {
+}
+
+func consumeAMQP() {
+	switch consumeQueue(must(amqp.Dial(address))); variant {
+	case "idles":
 		<-running.Done()
+	case "dials-once", "dials-again":
+		for running.Err() == nil {
+			if conn, err := amqp.Dial(address); err == nil {
+				consumeQueue(conn)
+			} else if variant == "dials-once" {
+				<-running.Done()
+			}
+		}
 	}
 }
 
