@@ -49,6 +49,7 @@ require (
 	github.com/deliverylint/deliverylint/deliverytest/kafkatest v0.0.0
 	github.com/deliverylint/deliverylint/deliverytest/natstest v0.0.0
 	github.com/deliverylint/deliverylint/deliverytest/rabbitmqtest v0.0.0
+	github.com/deliverylint/deliverylint/deliverytest/redistest v0.0.0
 	github.com/jackc/pgpassfile v1.0.0 // indirect
 	github.com/jackc/pgservicefile v0.0.0-20240606120523-5a60cdf6a761 // indirect
 	github.com/jackc/puddle/v2 v2.2.3 // indirect
@@ -79,3 +80,5 @@ replace github.com/deliverylint/deliverylint/deliverytest/kafkatest => ../../del
 replace github.com/deliverylint/deliverylint/deliverytest/natstest => ../../deliverytest/natstest
 
 replace github.com/deliverylint/deliverylint/deliverytest/rabbitmqtest => ../../deliverytest/rabbitmqtest
+
+replace github.com/deliverylint/deliverylint/deliverytest/redistest => ../../deliverytest/redistest
