@@ -31,7 +31,7 @@ func (t *Test) play(trial *plan.Trial) *playing {
 	}
 	o := new(playing)
 	from := t.template
-	if trial.Play == plan.Greet { // the template has what the first start has stored
+	if trial.Play == plan.FirstRequest { // the template has what the first start has stored
 		from = &template{rows: from.rows}
 	}
 	r, err := t.withRun(from, func(r *run) (err error) {
@@ -47,7 +47,11 @@ func (t *Test) play(trial *plan.Trial) *playing {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	o.Story, o.hasSequel, o.hasRelayed, o.IsSwallowed, o.IsStranded = r.story, r.fault.HasSequel, r.hasRelayed, r.fault.IsSwallowed(), r.watch.IsStranded
-	if err == nil && r.fault.Kind != nil && !r.fault.IsHit() && !r.fault.IsOptional {
+	switch {
+	case err != nil, r.fault.Kind == nil, r.fault.IsHit():
+	case r.fault.IsOptional:
+		o.LacksStep = r.fault.Step != ""
+	default:
 		o.Err = &judge.Problem{Kind: judge.Unreached, Text: r.fault.Missed()}
 	}
 	return o
@@ -82,7 +86,7 @@ func (t *Test) Outcome(trial *plan.Trial) (*judge.Outcome, error) {
 	switch first := trial.Messages[0]; {
 	case len(o.Differences) == 0 && trial.KeepsOrder():
 		o.Differences = t.reordered(trial, o)
-	case len(o.Differences) > 0 && t.Question == plan.Messages && trial.Check == plan.RaceCheck && first == trial.Swap && t.isReply(first):
+	case len(o.Differences) > 0 && t.Question == plan.Messages && trial.Play == plan.Race && first > 0 && first == trial.Swap && t.isReply(first):
 		o.Differences, o.Excuses = nil, []string{"a race in which " + t.Question.NameOf(first) + " comes first, since it answers what its predecessor sends"}
 	}
 	return &o.Outcome, nil

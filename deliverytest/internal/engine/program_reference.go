@@ -97,7 +97,7 @@ func (t *Test) makeProgramReference() (err error) {
 	first.locked(func() { t.habits, t.isUnacknowledged = first.watch.Clone(), t.AcksEarly })
 	second.locked(func() { t.habits.AckDelay = max(t.habits.AckDelay, second.watch.AckDelay) })
 	t.HasStart = t.habits.HasStart() && len(first.current.ports) > 0
-	t.HasBroker, t.HasRelay, t.LacksSignals = len(first.current.linksTo(isBroker)) > 0, t.habits.ReadsOutbox(), !command.CanSignal
+	t.HasBroker, t.HasRelay, t.LacksSignals = len(first.current.linksTo(isBroker)) > 0, t.habits.HasPoll(), !command.CanSignal
 	t.share, err = shareFor(first.current)
 	return cmp.Or(err, t.checkReference(nil))
 }
@@ -118,7 +118,7 @@ func (r *run) learnProgram(isSecond bool) (ref reference, err error) {
 }
 
 func (g *program) deliverOnce() (ref reference, err error) {
-	if l := g.watch.Learner; l != nil && g.current.sleep(idle.Settling) {
+	if l := g.watch.Learner; l != nil && g.current.awaitSettling() {
 		g.locked(func() { l.IsIdle = true })
 		g.current.sleep(idle.ShortPeriod)
 		g.locked(func() { l.IsIdle = false })
@@ -161,7 +161,7 @@ func (g *program) handleOnce(w *work, before result.Result) (result.Result, erro
 			return nil, fmt.Errorf("the broker moves %s to a queue for dead letters. Send one that the program can handle", name)
 		case g.outdated.Load() != nil, isLearning && g.goesOnWithin(g.suspicion(w, before, now)):
 			return nil, errOutdated
-		case slices.ContainsFunc(p.linksTo(isUnused), isStore):
+		case slices.ContainsFunc(p.linksTo(isUnused), func(l *link) bool { return l.product == g.Database }):
 			return nil, errors.New("the program has had a message, but has not connected to Process.URL. It may be using another database. " + checkEnv)
 		case isLearning, len(now) >= len(g.ref.results[w.Message+1]), !p.actsInTime():
 			return now, nil

@@ -49,12 +49,13 @@ var (
 // These only change the timing. The plays with two processes or two messages choose their steps.
 var (
 	Pause = &Kind{Remark: "PAUSED before this", Then: Yield}
+	Lapse = &Kind{Remark: "PAUSED before this, and its lock is DELETED by a third replica, which had stalled until its own had expired", Then: Yield}
 	Hold  = &Kind{Before: step.Hold} // the other process has its turn between a write and its commit
 	Delay = &Kind{Remark: "HANGS", Then: Hang}
 	Slow  = &Kind{Remark: "is SLOW", Then: Hang}
 )
 
-// These have plays of their own. Only the first has a step.
+// These have plays of their own. A shutdown comes during a step, and the others between steps.
 var (
 	Shutdown   = &Kind{Name: "shutdown", Remark: "HANGS for a while, and the process gets SIGTERM", Then: Terminate}
 	Restart    = &Kind{Name: "cut connection", Remark: "the connections are CUT", MayStall: true}
@@ -104,7 +105,7 @@ const (
 )
 
 // IsRace reports whether k interleaves two processes.
-func (k *Kind) IsRace() bool { return k == Pause || k == Hold }
+func (k *Kind) IsRace() bool { return k == Pause || k == Lapse || k == Hold }
 
 // GivesError reports whether the code under test gets an error that it could ignore.
 func (k *Kind) GivesError() bool {

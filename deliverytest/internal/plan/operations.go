@@ -34,7 +34,7 @@ func (p planner) consumerBacklogs() (trials []*Trial) {
 	add := func(check string, kind *fault.Kind, when string, messages ...int) {
 		trials = append(trials, &Trial{
 			Check: check, Also: also, Subject: BacklogCheck, When: fmt.Sprintf(when, first.Handler[at].Name),
-			Play: Backlog, Messages: messages, Swap: 1, Fault: fault.Fault{Kind: kind, Step: first.Handler[at].Name, IsOptional: true}, IsLong: true,
+			Play: Backlog, Messages: messages, Swap: 1, Fault: fault.Fault{Kind: kind, Step: first.Handler[at].Name, IsAtFirst: true, IsOptional: true}, IsLong: true,
 		})
 	}
 	add(BacklogCheck, fault.Slow, "messages 1, 2 and a duplicate of 2 wait in the broker, and the first %s is slow", 0, 1, 1)
@@ -44,7 +44,7 @@ func (p planner) consumerBacklogs() (trials []*Trial) {
 	}
 	if second.Delivery.Unreadable() != "" {
 		trials = append(trials, &Trial{
-			Check: fault.Unreadable.Name, Subject: BacklogCheck, When: "an unreadable message waits before message 1",
+			Check: fault.Unreadable.Name, Also: []string{DuplicateCheck}, Subject: BacklogCheck, When: "an unreadable message waits before message 1",
 			Play: Poison, Messages: []int{1, 0}, Fault: fault.Fault{Kind: fault.Unreadable},
 		})
 	}
@@ -103,7 +103,7 @@ func (p planner) firstStart() []*Trial {
 	}
 	return []*Trial{{
 		Check: fault.FirstStart.Name, Subject: p.NameOf(0), When: p.NameOf(0) + " comes during the first start",
-		Play: Greet, Messages: []int{0}, Fault: fault.Fault{Kind: fault.FirstStart, IsOptional: true},
+		Play: FirstRequest, Messages: []int{0}, Fault: fault.Fault{Kind: fault.FirstStart, IsOptional: true},
 	}}
 }
 
@@ -124,7 +124,7 @@ func (p planner) wakenings() (trials []*Trial) {
 		}
 		for _, kind := range []*fault.Kind{fault.Crash, fault.Failure} {
 			t := p.faulty(i, kind, again, s.Name+" fails once, and then "+fmt.Sprintf(kind.When, again, s.Server))
-			t.Subject, t.Fault.Waker, t.Fault.IsOptional = t.Subject+" after a failure", s.Name, true
+			t.Subject, t.Fault.FailsFirst, t.Fault.IsOptional = t.Subject+" after a failure", s.Name, true
 			trials = append(trials, t)
 		}
 		break

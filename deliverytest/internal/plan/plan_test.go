@@ -20,6 +20,8 @@ func work(isRelay bool, names ...string) *step.Work {
 			s.Kind, isInTx = step.Commit, false
 		case "INSERT", "UPDATE":
 			s.Kind, s.CommitsItself = step.Write, !isInTx
+		case "SETNX", "DEL":
+			s.Kind, s.CommitsItself, s.IsAtomic, s.Lock, s.Unlocks = step.Write, true, true, topic, verb == "DEL"
 		case "poll":
 			s.Kind = step.Poll
 		case step.Acknowledgement:
@@ -97,13 +99,18 @@ func TestTrials(t *testing.T) {
 			1 after 2/late
 			messages 1 and 2/race at SELECT a (2); messages 1 and 2/race at SELECT a (4)
 			messages 2 and 1/race at SELECT a (2); messages 2 and 1/race at SELECT a (4)`},
+		{name: "a lock without an owner", question: AnyOrder, ref: function(2, []string{"SELECT a", "SETNX k", "SELECT b", "DEL k", "SETNX l", "SELECT c"}), want: `
+			messages 2 1/order
+			messages 1 and 2/race at SETNX k; messages 1 and 2/race at SELECT b; messages 1 and 2/race at DEL k; messages 1 and 2/race at SETNX l; messages 1 and 2/race at SELECT c
+			messages 2 and 1/race at SETNX k; messages 2 and 1/race at SELECT b; messages 2 and 1/race at DEL k; messages 2 and 1/race at SETNX l; messages 2 and 1/race at SELECT c
+			messages 1 and 2/expired lock at SELECT b; messages 2 and 1/expired lock at SELECT b`},
 		{name: "orders", question: AnyOrder, ref: function(3, nil), want: `
 			messages 2 1/order; messages 1 3 2/order; messages 3 1 2/order; messages 2 3 1/order; messages 3 2 1/order`},
 		{name: "a program has each fault once, and one key stays in order", question: Messages, ref: program(2, &step.Delivery{Log: "t", Key: "k", Body: "{}"}, "SELECT a", "UPDATE a", ack), want: `
 			1/duplicate; 1/late duplicate; 1/duplicate race at UPDATE a; 1/duplicate race within UPDATE a; 2/duplicate
 			1/crash at SELECT a; 1/failure at SELECT a; 1/outage at SELECT a; 1/crash at UPDATE a; 1/failure at UPDATE a
-			1/crash at acknowledgement; 1/overtaking at SELECT a; backlog/unreadable message; 1/late answer at UPDATE a
-			backlog/backlog at SELECT a; backlog/failure at SELECT a; backlog/shutdown at SELECT a; 2/rebalance`, note: "message 2 is handled just as message 1 is, which gets the faults for both"},
+			1/crash at acknowledgement; 1/overtaking at SELECT a; 1/late answer at UPDATE a
+			backlog/backlog at SELECT a; backlog/failure at SELECT a; backlog/shutdown at SELECT a; backlog/unreadable message; 2/rebalance`, note: "message 2 is handled just as message 1 is, which gets the faults for both"},
 		{name: "the relay of a program", question: Requests, ref: program(2, nil, ack, "poll SELECT statistics", "poll SELECT outbox", "publish t", "acknowledgement of t"), want: `
 			request 1/failure at poll SELECT outbox
 			request 1/crash at publish t; request 1/failure at publish t; request 1/outage at publish t

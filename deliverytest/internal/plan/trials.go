@@ -44,7 +44,7 @@ const (
 	RelayBacklog             // their rows wait for the relay
 	Reconnect                // the broker restarts before the only one
 	Regroup                  // the group rebalances before the only one
-	Greet                    // the only one comes as soon as a program that starts on a new database takes it
+	FirstRequest             // the only one comes as soon as a program that starts on a new database takes it
 )
 
 // The checks that other code asks for. RaceCheck is that of two different messages in two processes.
@@ -121,16 +121,24 @@ func Trials(q Question, ref *Reference) (trials []*Trial, notes []string) {
 // paused returns a copy of t for each step of its first message at which a race can begin. Until its first
 // statement has run, a process might as well not have begun. A write outside a transaction is also
 // paused before its commit, since a condition such as WHERE NOT EXISTS does not see what is uncommitted.
+//
+// If the process holds a lock that it would delete without asking whose it is, so would another replica. The race is then also tried without that lock.
 func paused(t Trial, steps []step.Step) (trials []*Trial) {
-	add := func(kind *fault.Kind, s step.Step) {
+	add := func(kind *fault.Kind, s step.Step) *Trial {
 		t := t
 		t.Fault = fault.Fault{Kind: kind, Message: t.Messages[0], Step: s.Name}
 		trials = append(trials, &t)
+		return &t
 	}
 	hasBegun := false
 	for _, s := range targets(steps) {
 		if hasBegun && s.Kind != step.Poll && s.Kind != step.Reply { // the next step follows that at once
 			add(fault.Pause, s)
+			if lock := ownerlessLockAt(s, steps); lock != "" {
+				lapse := add(fault.Lapse, s)
+				lapse.Check, lapse.Also, lapse.Fault.Lock = "expired lock", []string{t.Check}, lock
+				lapse.When += ", and a third deletes their lock, which has no owner"
+			}
 		}
 		if s.CommitsItself && !s.IsAtomic {
 			add(fault.Hold, s)
@@ -138,6 +146,23 @@ func paused(t Trial, steps []step.Step) (trials []*Trial) {
 		hasBegun = hasBegun || s.Kind != step.Begin
 	}
 	return trials
+}
+
+// ownerlessLockAt returns a lock that is taken before s, and is deleted after it whoever holds it, or "".
+func ownerlessLockAt(s step.Step, steps []step.Step) string {
+	at := slices.IndexFunc(steps, func(other step.Step) bool { return other.Name == s.Name })
+	isHeld := map[string]bool{}
+	for _, earlier := range steps[:at] {
+		if earlier.Lock != "" {
+			isHeld[earlier.Lock] = !earlier.Unlocks
+		}
+	}
+	for _, later := range steps[at+1:] {
+		if later.Unlocks && isHeld[later.Lock] {
+			return later.Lock
+		}
+	}
+	return ""
 }
 
 func (p planner) duplicates() (trials []*Trial) {
@@ -175,7 +200,7 @@ func (p planner) races() (trials []*Trial) {
 // faults gives each step the rows of the table that fit it.
 func (p planner) faults() (trials []*Trial) {
 	for i := range p.Works {
-		trials = slices.Concat(trials, p.faultsAt(i, targets(p.handlerOf(i))), p.faultsAt(i, p.relayOf(i)))
+		trials = slices.Concat(trials, p.faultsAt(i, targets(p.handlerOf(i)), false), p.faultsAt(i, p.relayOf(i), true))
 		for _, name := range p.lostAcks(i) {
 			when := "the process crashes before its " + name
 			if name == step.Acknowledgement {
@@ -189,7 +214,7 @@ func (p planner) faults() (trials []*Trial) {
 }
 
 // faultsAt returns the trials for the steps of the handler or the relay. In a program, they get one outage of each server.
-func (p planner) faultsAt(i int, steps []step.Step) (trials []*Trial) {
+func (p planner) faultsAt(i int, steps []step.Step, isRelay bool) (trials []*Trial) {
 	hasOutage := map[string]bool{}
 	for _, s := range steps {
 		byKind := map[*fault.Kind]*Trial{}
@@ -198,7 +223,7 @@ func (p planner) faultsAt(i int, steps []step.Step) (trials []*Trial) {
 			switch {
 			case !kind.Fits(s), kind.Then == fault.KeepFailing && hasOutage[s.Server]:
 				continue
-			case kind == fault.LateAnswer && s.Kind == step.Publish && strings.HasPrefix(s.Name, "relay "):
+			case kind == fault.LateAnswer && s.Kind == step.Publish && isRelay && !p.IsProgram:
 				continue // the next round of a function repeats it, as after a crash at the next step
 			case kind.Then == fault.KeepFailing && p.IsProgram:
 				t.IsLong, hasOutage[s.Server] = true, true
