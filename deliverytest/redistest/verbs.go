@@ -134,7 +134,7 @@ func denial(what string) []string {
 }
 
 func (c cmd) isScript() bool {
-	return strings.HasPrefix(c.verb, "EVAL") || strings.HasPrefix(c.verb, "FCALL")
+	return slices.Contains([]string{"EVAL", "EVALSHA", "FCALL"}, strings.TrimSuffix(c.verb, "_RO"))
 }
 
 // takesKey reports whether c sets a key only if there is none.

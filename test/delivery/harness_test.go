@@ -61,7 +61,7 @@ const caseVariable = "DELIVERY_CASE"
 
 func TestChild(t *testing.T) {
 	name := os.Getenv(caseVariable)
-	for _, c := range slices.Concat(allCases(), auxiliaryCases(), programCases(), serverCases(), closedCases(), operationCases(), timedCases(), []testCase{orphans, masked, noDatabase}) {
+	for _, c := range slices.Concat(allCases(), auxiliaryCases(), programCases(), serverCases(), closedCases(), operationCases(), timedCases(), redisCases(), []testCase{orphans, masked, noDatabase}) {
 		if c.name == name {
 			t.Cleanup(func() { checkGoroutines(t) })
 			c.test(t)

@@ -1,0 +1,184 @@
+package redistest
+
+import (
+	"errors"
+	"fmt"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/step/steptest"
+)
+
+func TestProxy(t *testing.T) {
+	needServer(t)
+	last := func(addr, commands string) (value, error) {
+		c, err := dial("tcp", addr)
+		if err != nil {
+			return value{}, err
+		}
+		defer c.close()
+		replies, err := c.exchange(commandsOf(commands)...)
+		if err != nil {
+			return value{}, err
+		}
+		reply := replies[len(replies)-1]
+		if reply.isFailure() {
+			err = errors.New(reply.text)
+		}
+		return reply, err
+	}
+	for _, commands := range []string{"RPUSH n 1", "MULTI; RPUSH n 1; EXEC", "EVAL redis.call('RPUSH','n',1) 0"} {
+		err := steptest.TestProxy(product, steptest.Probe{
+			Write: func(_ step.Client, addr string) error {
+				_, err := last(addr, commands)
+				return err
+			},
+			Count: func(_ step.Client, addr string) (int, error) {
+				reply, err := last(addr, "LLEN n")
+				if err != nil {
+					return 0, err
+				}
+				return strconv.Atoi(reply.text)
+			},
+		})
+		if err != nil {
+			t.Errorf("%s: %v", commands, err)
+		}
+	}
+}
+
+func TestSteps(t *testing.T) {
+	const sha = "930269f31393d0be681588b6ab08dccee7d6bb67" // of return(1)
+	for _, c := range []struct{ name, commands, replies, steps string }{
+		{"pipeline", "SET lock:1 a NX; set lock:1 b nx; GET lock:1; GET none", "OK; nil; a; nil", "SET lock:* writes 1, SET lock:* writes 0, GET lock:* 1, GET none 0"},
+		{"poll", "LRANGE jobs 0 9; LPOP jobs; LLEN jobs; RPUSH jobs a b; LRANGE jobs 0 9", "[]; nil; 0; 2; [a b]",
+			"LRANGE jobs 0, LPOP jobs writes 0, LLEN jobs 0, RPUSH jobs writes 1, LRANGE jobs 2"},
+		{"housekeeping", "AUTH me secret; PING; CLIENT SETNAME x; WATCH aa; UNWATCH; WAIT 1 0; UNSUBSCRIBE; CLUSTER SLOTS; NOVERB; CONFIG SET maxmemory 1; MULTI; PING; EXEC",
+			"OK; PONG; OK; OK; OK; 1; [unsubscribe nil 0]; ERR; ERR; OK; OK; QUEUED; [PONG]", ""},
+		{"transaction", "MULTI; INCR aa; INCR bb; EXEC; MULTI; GET bb; EXEC", "OK; QUEUED; QUEUED; [1 1]; OK; QUEUED; [1]", "EXEC aa writes 2, EXEC bb 1"},
+		{"discarded", "MULTI; INCR aa; DISCARD; EXEC; GET aa", "OK; QUEUED; OK; ERR; nil", "GET aa 0"},
+		{"aborted", "MULTI; INCR aa; INCR; EXEC; GET aa", "OK; QUEUED; ERR; EXECABORT; nil", "EXEC aa writes 0, GET aa 0"},
+		{"watch outlasts a write", "WATCH aa; INCR aa; MULTI; INCR bb; EXEC", "OK; 1; OK; QUEUED; nil", "INCR aa writes 1, EXEC bb writes 0"},
+		{"errors", "SET aa; SET aa x; LPUSH aa 1; PUBLISH aa", "ERR; OK; WRONGTYPE; ERR", "SET writes 0, SET aa writes 1, LPUSH aa writes 0"},
+		{"script", "EVALSHA " + sha + " 1 job:1; EVAL return(1) 1 job:1; EVALSHA " + sha + " 1 job:2", "NOSCRIPT; 1; 1", "EVAL job:* writes 0, EVAL job:* writes 0"},
+		{"databases", "SELECT 100; INCR aa; MULTI; SELECT 2; INCR aa; EXEC; GET aa; SELECT x; GET aa", "OK; 1; OK; QUEUED; QUEUED; [OK 1]; 1; ERR; 1",
+			"INCR aa@100 writes 1, EXEC aa@2 writes 1, GET aa@2 1, GET aa@2 1"},
+		{"publish", "PUBLISH news x", "1", "publish news 0"},
+		{"unknown verb", "EVALUATE aa; PING", "ERR; PONG", ""},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			p := newProcess(t, newServer(t), nil)
+			if p.expect(c.commands, c.replies); p.each(nameAndRows) != c.steps {
+				t.Errorf("the steps are %s\nwant %s", p.each(nameAndRows), c.steps)
+			}
+		})
+	}
+}
+
+func TestTextsHaveNoValues(t *testing.T) {
+	p := newProcess(t, newServer(t), nil)
+	if hello := p.send("HELLO 3 AUTH me secret SETNAME x"); hello != "" {
+		t.Errorf("HELLO gets %s", hello)
+	}
+	p.send("SET token:1 secret EX 9 NX; MULTI; AUTH secret; HSET user:1 password secret; EXEC; EVAL return(1) 1 job:1 secret")
+	got := p.each(func(s step.Step, _ step.Answer) string { return s.Text + " | " + s.Shape })
+	if want := "SET token:1 NX | SET token:* NX, MULTI; HSET user:1; EXEC | HSET user:*; EXEC, EVAL 930269f job:1 | EVAL 930269f job:*"; got != want {
+		t.Errorf("got %s\nwant %s", got, want)
+	}
+}
+
+func TestFailureKeepsTheConnection(t *testing.T) {
+	p := newProcess(t, newServer(t), func(s step.Step) step.Verdict {
+		if strings.HasSuffix(s.Name, " bad") {
+			return step.Fail
+		}
+		return step.Pass
+	})
+	p.expect("INCR aa; INCR bad; INCR aa; MULTI; INCR bad; INCR aa; EXEC; MGET aa bad", "1; ERR; 2; OK; QUEUED; QUEUED; EXECABORT; [2 nil]")
+}
+
+func TestOutageEndsTheConnection(t *testing.T) {
+	s := newServer(t)
+	p := newProcess(t, s, func(step.Step) step.Verdict { return step.Down })
+	if reply, err := p.conn.ask("INCR", "n"); err == nil {
+		t.Errorf("got the reply %v", reply)
+	}
+	expectRows(t, s, "")
+}
+
+func TestClientThatHasGone(t *testing.T) {
+	for delay, want := range map[time.Duration]string{0: `redis:aa {"key":"aa","value":1}`, shortestTimeout + 200*time.Millisecond: ""} {
+		s, asked := newServer(t), make(chan bool)
+		p := newProcess(t, s, func(step.Step) step.Verdict {
+			close(asked)
+			time.Sleep(delay)
+			return step.Pass
+		})
+		if err := p.conn.send([]string{"INCR", "aa"}); err != nil {
+			t.Fatal(err)
+		}
+		p.conn.close()
+		<-asked
+		p.link.Wait()
+		expectRows(t, s, want)
+	}
+}
+
+func TestForbidden(t *testing.T) {
+	p := newProcess(t, newServer(t), nil)
+	// Their arguments are invalid or harmless, should one get through.
+	for _, words := range commandsOf("shutdown x; REPLICAOF NO ONE; MIGRATE; CONFIG SET dir .; MODULE LIST; DEBUG HELP; CLIENT REPLY ON; CLIENT KILL ID 0; ACL WHOAMI; SAVE x; MONITOR x") {
+		if reply, err := p.conn.ask(words...); err != nil || !reply.isFailure() || !strings.Contains(reply.text, "is not allowed") {
+			t.Errorf("%s gets %q, %v", words, reply.text, err)
+		}
+	}
+	reply, err := p.conn.ask("EVAL", "return redis.call('MIGRATE')", "0")
+	if err != nil || !strings.Contains(strings.ToLower(reply.text), "unknown") {
+		t.Errorf("MIGRATE in a script gets %q, %v", reply.text, err)
+	}
+}
+
+func TestUnsupported(t *testing.T) {
+	s := newServer(t)
+	for command, want := range map[string]string{
+		"blpop jobs 0": "as a broker (BLPOP)", "XREADGROUP GROUP g c STREAMS s >": "as a broker (XREADGROUP)", "SUBSCRIBE news": "as a broker (SUBSCRIBE)",
+		"EVAL return(1) 1 asynq:{default}:t:1": "as a broker (asynq)", "SENTINEL masters": "for a Sentinel",
+	} {
+		p := newProcess(t, s, nil)
+		p.expect(command, "ERR")
+		p.mu.Lock()
+		if len(p.refusals) != 1 || !strings.Contains(p.refusals[0], want) {
+			t.Errorf("%s gets the refusals %q", command, p.refusals)
+		}
+		p.mu.Unlock()
+	}
+}
+
+func TestLocks(t *testing.T) {
+	s := newServer(t)
+	for commands, want := range map[string]string{
+		"SET lock:1 a NX EX 9; GET aa; DEL lock:1":                    "lock:* false,  false, lock:* true",
+		"SETNX lock:2 a; EXPIRE lock:2 9; MULTI; UNLINK lock:2; EXEC": "lock:* false,  false, lock:* true",
+		"SETNX lock:3 a; DEL lock:3":                                  "lock:* false,  false",
+		"SET lock:4 NX EX 9; DEL lock:4":                              " false,  false",
+		"SET lock:5 a NX EX 9; WATCH lock:5; MULTI; DEL lock:5; EXEC": "lock:* false,  false",
+	} {
+		p := newProcess(t, s, nil)
+		p.send(commands)
+		if got := p.each(func(s step.Step, _ step.Answer) string { return fmt.Sprint(s.Lock, " ", s.Unlocks) }); got != want {
+			t.Errorf("%s gives %q, want %q", commands, got, want)
+		}
+	}
+
+	a, b := newProcess(t, s, nil), newProcess(t, s, nil)
+	b.expect("SET lock:7 b NX EX 9", "OK")
+	a.expect("SET lock:6 a NX EX 9; MULTI; SETNX lock:7 a; EXPIRE lock:7 9; EXEC; SETNX seen:6 a", "OK; OK; QUEUED; QUEUED; [0 1]; 1")
+	if err := a.client().Release("lock:*"); err != nil {
+		t.Fatal(err)
+	}
+	b.expect("MGET lock:6 lock:7 seen:6", "[nil b a]")
+	expectRows(t, s, `redis:lock:* {"(expires)":true,"key":"lock:7","value":"b"}; redis:seen:* {"key":"seen:6","value":"a"}`)
+}
