@@ -114,19 +114,21 @@ func effectOf(pushes []value) effect {
 func (s keyspace) record(c *client, r request, did effect, contents map[key]content) {
 	now, naming := time.Now(), c.naming.Load()
 	for _, cmd := range r.commands {
-		switch cmd.verb { // none of these has a notification for a key that has expired
+		s.markUsed(cmd.keys, cmd.use())
+		switch cmd.verb { // a flush has no notification, nor has the deletion of a key that has expired
 		case "DEL", "UNLINK", "GETDEL":
-			maps.DeleteFunc(s.entries, func(k key, _ entry) bool { return slices.Contains(cmd.keys, k) && contents[k].row == "" })
+			for _, k := range cmd.keys {
+				if contents[k].row == "" {
+					delete(s.entries, k)
+				}
+			}
 		case "FLUSHDB", "FLUSHALL":
 			maps.DeleteFunc(s.entries, func(k key, _ entry) bool { return k.db == cmd.db || cmd.verb == "FLUSHALL" })
 		}
 	}
-	for _, cmd := range r.commands {
-		s.markUsed(cmd.keys, cmd.use())
-	}
 	for k, content := range contents {
 		switch old := s.entries[k]; {
-		case content.row == "" && !did.changed[k] && old.mayHaveExpired(now):
+		case content.row == "" && !did.changed[k] && old.mayHaveExpired(now): // it stays as it was last written
 		case content.row == "":
 			delete(s.entries, k)
 		case !did.changed[k]:

@@ -16,7 +16,7 @@ import (
 type server struct {
 	daemon *daemon
 	isCopy bool
-	// Close stops the daemon once.
+	// stop ends the daemon. Only its first call has an effect.
 	stop func() error
 
 	// mu is held while a request runs, so that the notifications which follow are its own. It is never held at a gate.

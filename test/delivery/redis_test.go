@@ -256,6 +256,12 @@ func atomicCases() []testCase {
 		{name: "script", test: messages(onRedis(func(ctx context.Context, _ *app, r *redis.Client, e event) error {
 			return addOnce.Run(ctx, r, keysOf(e), e.Cents).Err()
 		}), first, second)},
+		{name: "generated values", test: messages(onRedis(func(ctx context.Context, _ *app, r *redis.Client, e event) error {
+			const store = `if redis.call('SET', KEYS[1], ARGV[1], 'NX') then
+				redis.call('HSET', KEYS[2], 'at', ARGV[2]); redis.call('ZADD', 'due', ARGV[2], ARGV[3]); redis.call('XADD', 'log', '*', 'id', ARGV[1]) end return 0`
+			id := rand.Text()
+			return r.Eval(ctx, store, []string{"seen:" + e.ID, "payment:" + id}, id, time.Now().UnixMilli(), e.ID).Err()
+		}), first, second)},
 		{name: "seed", only: firstMessage + "^crash_at_ack", fails: "redis:cents:ann.value is 207, but should be 107", test: messages(seeded)},
 	}
 }
