@@ -71,7 +71,7 @@ QUICK := . ./test/compare ./analyzers/... ./internal/base/... ./internal/know/..
 	./internal/run/settings ./internal/cli/report
 
 # The packages of deliverytest that need no server.
-PURE := ./internal/step ./internal/fault ./internal/plan ./internal/idle ./internal/judge ./internal/result ./internal/source ./internal/closed ./internal/web
+PURE := ./internal/step ./internal/fault ./internal/plan ./internal/idle ./internal/judge ./internal/result ./internal/source ./internal/closed ./internal/web ./internal/migration
 
 # The compiler and the analyses are faster with fewer collections.
 CHECKS := setup build test test-quick test-main test-race test-module test-windows test-latest-go release lint
@@ -247,9 +247,10 @@ site:
 	cd test/site && $(GO) run . -root ../.. -out ../../site
 
 # Static binaries for each platform, and their checksums, below dist/. The version in
-# them is the tag of the commit, or says that there is none.
+# them is the tag of the commit, or says that there is none. With a tag, the test library gets its own.
 release: test-all catalog-newest test-latest-go test-windows
 	GOTOOLCHAIN=$(LATEST_GO) .ci/release dist
+	.ci/tags
 
 clean:
 	rm -rf bin dist site
