@@ -8,19 +8,6 @@ import (
 	_ "github.com/lib/pq"
 )
 
-// Migrate creates the tables.
-func Migrate(url string) error {
-	db, err := sql.Open("postgres", url)
-	if err != nil {
-		return err
-	}
-	defer db.Close()
-	_, err = db.Exec(`
-		CREATE TABLE wallets (id text PRIMARY KEY, cents bigint NOT NULL);
-		CREATE TABLE inbox (id text PRIMARY KEY)`)
-	return err
-}
-
 // A Credit is a message that adds money to a wallet.
 type Credit struct {
 	ID, Wallet string
