@@ -16,6 +16,9 @@ import (
 // mayImport lists the internal packages that each folder may import. A folder without an entry is a server.
 var mayImport = map[string][]string{
 	"internal/scratch":       {},
+	"internal/temporary":     {"scratch"},
+	"internal/ageing":        {},
+	"internal/statement":     {"step"},
 	"internal/closed":        {},
 	"internal/command":       {"scratch", "closed"},
 	"internal/result":        {},
@@ -29,6 +32,9 @@ var mayImport = map[string][]string{
 	"internal/engine":        {"step", "fault", "result", "plan", "idle", "judge", "command", "closed"},
 	".":                      {"step", "result", "plan", "judge", "engine", "postgres", "web", "closed", "source"},
 }
+
+// forServers lists the internal packages that a server may import.
+var forServers = []string{"step", "result", "scratch", "command", "temporary", "ageing", "statement"}
 
 var (
 	pure = []string{"internal/fault", "internal/plan", "internal/idle", "internal/judge"}
@@ -76,7 +82,7 @@ func isAllowed(dir string, n ast.Node) bool {
 		case isInternal && isListed:
 			return slices.Contains(allowed, internal)
 		case isInternal:
-			return internal == "step" || internal == "result" || internal == "scratch" || internal == "command"
+			return slices.Contains(forServers, internal)
 		case imported == "testing":
 			return dir == "."
 		}

@@ -6,11 +6,11 @@ import (
 	"time"
 
 	"github.com/lib/pq"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/ageing"
 )
 
 // This file lets time pass in a database.
-
-const day = 24 * time.Hour
 
 // Age moves the times of the last day and of the future back, unless they are among fixed. An integer that
 // is no part of a key counts as a time if it is a Unix time of the last day or the next week, in any unit.
@@ -28,20 +28,18 @@ func timestampShift(by time.Duration, fixed []time.Time) string {
 	for _, t := range fixed {
 		texts = append(texts, t.UTC().Format(time.RFC3339Nano))
 	}
-	return fmt.Sprintf(`CASE WHEN %%1$I > now() - interval '1 day' AND %%1$I <> ALL ('{%s}'::timestamptz[]) THEN make_interval(secs => %d) END`,
-		strings.Join(texts, ","), by/time.Second)
+	return fmt.Sprintf(`CASE WHEN %%1$I > now() - make_interval(secs => %d) AND %%1$I <> ALL ('{%s}'::timestamptz[]) THEN make_interval(secs => %d) END`,
+		ageing.Past/time.Second, strings.Join(texts, ","), by/time.Second)
 }
 
 func integerShift(by time.Duration, fixed []time.Time, now time.Time) string {
 	shift := "CASE"
-	for _, unit := range []time.Duration{time.Second, time.Millisecond, time.Microsecond, time.Nanosecond} {
-		count := func(t time.Time) int64 { return t.UnixNano() / int64(unit) }
+	for _, r := range ageing.Ranges(by, fixed, now) {
 		var texts []string
-		for _, t := range fixed {
-			texts = append(texts, fmt.Sprint(count(t)))
+		for _, n := range r.Fixed {
+			texts = append(texts, fmt.Sprint(n))
 		}
-		shift += fmt.Sprintf(` WHEN %%1$I BETWEEN %d AND %d AND %%1$I <> ALL ('{%s}'::bigint[]) THEN %d`,
-			count(now.Add(-day)), count(now.Add(7*day)), strings.Join(texts, ","), by.Truncate(time.Second)/unit)
+		shift += fmt.Sprintf(` WHEN %%1$I BETWEEN %d AND %d AND %%1$I <> ALL ('{%s}'::bigint[]) THEN %d`, r.From, r.To, strings.Join(texts, ","), r.By)
 	}
 	return shift + " END"
 }

@@ -23,6 +23,7 @@ func TestAgeOfIntegers(t *testing.T) {
 			t.Error(err)
 		}
 	}()
+	const day = 24 * time.Hour
 	now := time.Now()
 	then, fixed := now.Add(-time.Hour), now.Add(time.Minute)
 	stays := []int64{100, now.Add(-2 * day).Unix(), now.Add(8 * day).Unix(), fixed.Unix(), fixed.UnixMilli()}

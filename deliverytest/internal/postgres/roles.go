@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"github.com/lib/pq"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/statement"
 )
 
 // This file keeps what a migration does to roles from outlasting the tests. A role belongs to the whole server.
@@ -73,7 +75,7 @@ func (d *database) confine(p part) string {
 	}
 	code := split(text)[0].code
 	if verb == "DO" { // its strings may be executed
-		code = oneLine(comment.ReplaceAllString(text, " "))
+		code = statement.OneLine(comment.ReplaceAllString(text, " "))
 	}
 	changes := d.foreignChanges(code)
 	if changes == nil && !createRole.MatchString(code) || verb == "DO" && d.routinesAfter("").mayCommit(p.body()) {

@@ -3,6 +3,8 @@ package postgres
 import (
 	"regexp"
 	"strings"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/statement"
 )
 
 // This file splits the text of a request into its statements.
@@ -34,13 +36,13 @@ func split(sql string) (parts []part) {
 	for at := 0; ; {
 		m := token.FindStringIndex(sql[at:])
 		if m == nil {
-			return append(parts, part{sql[start:], oneLine(code.String() + sql[at:])})
+			return append(parts, part{sql[start:], statement.OneLine(code.String() + sql[at:])})
 		}
 		word := sql[at+m[0] : at+m[1]]
 		code.WriteString(sql[at : at+m[0]])
 		switch at += m[1]; {
 		case word == ";":
-			parts, start = append(parts, part{sql[start : at-1], oneLine(code.String())}), at
+			parts, start = append(parts, part{sql[start : at-1], statement.OneLine(code.String())}), at
 			code.Reset()
 		case word[0] == '$':
 			_, rest, _ := strings.Cut(sql[at:], word)

@@ -85,8 +85,8 @@ type server struct {
 	usesRoles  bool
 }
 
-// temporary is shared by the tests of a program.
-var temporary = sync.OnceValues(startTemporary)
+// temporaryURL is that of the server which the tests of a program share.
+var temporaryURL = sync.OnceValues(startTemporary)
 
 // open connects to the server that [Variable] names, or else to a temporary one,
 // and drops the databases and roles that killed tests have left there.
@@ -94,7 +94,7 @@ func open() (*server, error) {
 	address := os.Getenv(Variable)
 	if address == "" {
 		var err error
-		if address, err = temporary(); err != nil {
+		if address, err = temporaryURL(); err != nil {
 			return nil, err
 		}
 	}

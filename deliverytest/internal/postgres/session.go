@@ -256,7 +256,7 @@ func (s *session) send(request []byte, sql string) error {
 		return net.ErrClosed
 	case verdict == step.Hold:
 		return s.hold(request, after)
-	case verdict == step.Fail && commit.MatchString(code): // a commit that fails ends its transaction
+	case verdict == step.Fail && statement.Kind == step.Commit: // a commit that fails ends its transaction
 		request = raise("ROLLBACK; ", step.InjectedFailure)
 	case verdict == step.Fail:
 		request = raise("", step.InjectedFailure)

@@ -1,0 +1,55 @@
+// Package statement describes SQL as a step, in the same way for each dialect.
+package statement
+
+import (
+	"regexp"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+)
+
+var (
+	table = regexp.MustCompile(`(?i)\b(?:FROM|INTO|UPDATE|COPY|TABLE)\s+(?:ONLY\s+)?([\pL_"][\pL\d_".]*)`)
+	// otherFrom matches the uses of FROM that no table follows.
+	otherFrom = regexp.MustCompile(`(?i)\b(?:EXTRACT ?\( ?\w+|DISTINCT) FROM\b`)
+	rollback  = regexp.MustCompile(`(?i)^(?:ROLLBACK|ABORT)\b[^;]*[; ]*$`)
+	commit    = regexp.MustCompile(`(?i)^(?:COMMIT|END)\b`)
+	write     = regexp.MustCompile(`(?i)^(?:INSERT|UPDATE|DELETE|MERGE|WITH)\b[^;]*[; ]*$`)
+	values    = regexp.MustCompile(`\$?\b\d[\d.]*(?: ?, ?\$?\d[\d.]*)*`)
+)
+
+// A migration repeats statements, as a poll does, and nothing else tells the two apart while a program starts.
+// These match what tools for migrations send, and the tables in which they keep their history. If they miss a slow
+// migration, a program without a port can count as started too early, or one can run out of its Timeout.
+var (
+	schemaWork = regexp.MustCompile(`(?i)^(?:CREATE|ALTER|DROP)\b|information_schema`)
+	history    = regexp.MustCompile(`(?i)migration|(?:db|schema)_version$`)
+)
+
+// Describe returns the step for a request. Its name is its verb and first table, such as "UPDATE orders".
+//
+// text is the request on one line, without its comments. code also lacks its strings, and quotes names as the standard does.
+// A dialect adds the schema work that only it has.
+func Describe(text, code string) step.Step {
+	s := step.Step{Kind: step.Query, Text: text, Shape: values.ReplaceAllString(code, "")}
+	verb, _, _ := strings.Cut(strings.TrimLeft(code, "( "), " ")
+	s.Name = strings.ToUpper(strings.TrimRight(verb, ";"))
+	if m := table.FindStringSubmatch(otherFrom.ReplaceAllString(code, "")); m != nil {
+		s.Name += " " + strings.ReplaceAll(m[1], `"`, "")
+	}
+	switch {
+	case s.Name == "BEGIN", s.Name == "START":
+		s.Kind = step.Begin
+	case commit.MatchString(s.Text):
+		s.Kind = step.Commit
+	case rollback.MatchString(s.Text):
+		s.Kind = step.Rollback
+	case write.MatchString(s.Shape):
+		s.Kind = step.Write
+	}
+	s.IsSchemaWork = schemaWork.MatchString(s.Shape) || history.MatchString(s.Name)
+	return s
+}
+
+// OneLine returns s with single spaces between its words.
+func OneLine(s string) string { return strings.Join(strings.Fields(s), " ") }
