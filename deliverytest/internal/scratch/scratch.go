@@ -21,7 +21,7 @@ type Dir struct {
 	Lock *os.File
 }
 
-// New makes a directory in parent. Its kind is nats, postgres or program.
+// New makes a directory in parent. Its kind is mysql, nats, postgres or program.
 func New(parent, kind string) (*Dir, error) {
 	path, err := os.MkdirTemp(parent, "deliverytest-"+kind+"-")
 	if err != nil {
@@ -43,7 +43,7 @@ func (d *Dir) Remove() error {
 	return os.RemoveAll(d.Path)
 }
 
-var ownName = regexp.MustCompile(`^deliverytest-(?:nats|postgres|program)-\d+$`)
+var ownName = regexp.MustCompile(`^deliverytest-(?:mysql|nats|postgres|program)-\d+$`)
 
 // Sweep removes the directories in parent that killed tests have left. A later call tries again what it cannot remove.
 func Sweep(parent string) {

@@ -1,0 +1,94 @@
+package mysqltest
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+)
+
+// A database is one that the test has created, as one run uses it. It is a [step.Store].
+type database struct {
+	server *server
+	name   string
+	// user is the one in its URL. Unlike name, no earlier run has had it.
+	user string
+	// origin is set for a copy, and frozen for a template.
+	origin, frozen *template
+
+	mu sync.Mutex
+	// sessions holds the open ones of all proxies.
+	sessions map[*session]bool
+	aliases  aliases
+	// layout is nil if it must be read again. revision counts the statements that may have changed it.
+	layout   *layout
+	revision int
+	// touched holds, in lower case, each name in a statement that may have written.
+	touched map[string]bool
+}
+
+// create makes an empty database. options follow its name in CREATE DATABASE.
+func (s *server) create(options string) (*database, error) {
+	d := s.newDatabase(s.newName())
+	if _, err := s.admin.Exec("CREATE DATABASE " + d.name + " " + options); hasCode(err, errNoAccess) {
+		return nil, fmt.Errorf("creating a database: %w; run GRANT ALL ON `deliverytest\\_%%`.* TO %s", err, s.account())
+	} else if err != nil {
+		return nil, fmt.Errorf("creating a database: %w", err)
+	}
+	return d, nil
+}
+
+func (s *server) newDatabase(name string) *database {
+	return &database{server: s, name: name, user: s.newName(), sessions: map[*session]bool{}, touched: map[string]bool{}}
+}
+
+// Close leaves a copy to its template, which may use it again. Any other is dropped in the background.
+func (d *database) Close() error {
+	if d.frozen != nil {
+		d.frozen.close()
+	}
+	if d.origin == nil || d.has(func(*session) bool { return true }) || !d.origin.takeBack(d) {
+		d.server.dropLater(d.name)
+	}
+	return nil
+}
+
+// has reports whether is holds for an open session.
+func (d *database) has(is func(*session) bool) bool {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	for s := range d.sessions {
+		if is(s) {
+			return true
+		}
+	}
+	return false
+}
+
+// touch records that the tables with the given names may have been written.
+func (d *database) touch(names ...string) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	for _, name := range names {
+		d.touched[strings.ToLower(name)] = true
+	}
+}
+
+func (d *database) IsBypassed() (bool, error) {
+	found, err := texts(d.server.admin, "SELECT id FROM information_schema.processlist WHERE db = ?", d.name)
+	return slices.ContainsFunc(found, func(row []string) bool {
+		id, _ := strconv.ParseUint(row[0], 10, 64)
+		_, isProxied := d.server.proxied.Load(sessionID(id))
+		return !isProxied
+	}), err
+}
+
+func (d *database) MaxConnections() (int, error) {
+	var all, ofUser int
+	err := d.server.admin.QueryRow("SELECT @@max_connections, @@max_user_connections").Scan(&all, &ofUser)
+	if ofUser > 0 {
+		all = min(all, ofUser)
+	}
+	return all, err
+}

@@ -1,0 +1,177 @@
+//go:build unix
+
+package mysqltest
+
+import (
+	"context"
+	"database/sql"
+	"os"
+	"sync"
+	"testing"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+)
+
+// started holds a function for each program, which returns the DSN of its temporary server.
+var started sync.Map
+
+// onEachServer runs a test on the named server, or else on each kind that is installed.
+func onEachServer(t *testing.T, test func(*testing.T, *step.Database)) {
+	if testing.Short() {
+		t.Skip("it needs a server")
+	}
+	run := func(t *testing.T) {
+		product := Database()
+		t.Cleanup(func() { check(t, product.Close()) })
+		test(t, product)
+	}
+	if os.Getenv(variable) != "" {
+		run(t)
+		return
+	}
+	for _, name := range []string{"mysqld", "mariadbd"} {
+		t.Run(name, func(t *testing.T) {
+			program := findProgram(name)
+			if program == "" {
+				t.Skip("it is not installed")
+			}
+			start, _ := started.LoadOrStore(program, sync.OnceValues(func() (string, error) { return startProgram(program) }))
+			dsn, err := start.(func() (string, error))()
+			check(t, err)
+			t.Setenv(variable, dsn)
+			run(t)
+		})
+	}
+}
+
+func check(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// newDatabase returns one in which schema has run.
+func newDatabase(t *testing.T, product *step.Database, schema string) *database {
+	t.Helper()
+	opened, err := product.Open()
+	check(t, err)
+	t.Cleanup(func() { check(t, opened.Close()) })
+	use(t, opened.(*database), schema)
+	return opened.(*database)
+}
+
+// use runs sql in a process that then ends.
+func use(t *testing.T, d *database, sql string) {
+	t.Helper()
+	p := attach(t, d)
+	defer p.end()
+	_, err := p.db.Exec(sql)
+	check(t, err)
+}
+
+// A process is a client of a proxy, and its gate.
+type process struct {
+	t    *testing.T
+	link *step.Link
+	db   *sql.DB
+
+	mu sync.Mutex
+	// decide, if set, gives the verdicts on statements.
+	decide   func(step.Step) (step.Verdict, step.After)
+	steps    []step.Step
+	answers  []step.Answer
+	refusals []string
+}
+
+func attach(t *testing.T, d *database) (p *process) {
+	t.Helper()
+	p = &process{t: t}
+	var err error
+	p.link, err = step.Listen(d, p)
+	check(t, err)
+	p.db, err = connectForSetup(p.url())
+	check(t, err)
+	t.Cleanup(p.end)
+	return p
+}
+
+func (p *process) url() string { return urlOf(p.link.Client, p.link.Addr()) }
+
+func (p *process) end() {
+	p.link.Cut()
+	p.link.Wait()
+	p.link.Close()
+	p.db.Close()
+}
+
+// session returns a connection that has run the given statements.
+func (p *process) session(statements ...string) *sql.Conn {
+	p.t.Helper()
+	conn, err := p.db.Conn(context.Background())
+	check(p.t, err)
+	for _, s := range statements {
+		check(p.t, run(conn, s))
+	}
+	return conn
+}
+
+func run(conn *sql.Conn, sql string, args ...any) error {
+	_, err := conn.ExecContext(context.Background(), sql, args...)
+	return err
+}
+
+// once gives a verdict on the next statement.
+func (p *process) once(verdict step.Verdict, after step.After) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.decide = func(step.Step) (step.Verdict, step.After) { return verdict, after }
+}
+
+// last returns the latest statement, and the latest answer to one.
+func (p *process) last() (s step.Step, a step.Answer) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if len(p.answers) > 0 {
+		a = p.answers[len(p.answers)-1]
+	}
+	if len(p.steps) > 0 {
+		s = p.steps[len(p.steps)-1]
+	}
+	return s, a
+}
+
+func (p *process) Before(s step.Step) (step.Verdict, step.After) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	verdict, after := step.Pass, step.After(step.Unchanged)
+	if !s.IsStatement() {
+		return verdict, after
+	}
+	if p.steps = append(p.steps, s); p.decide != nil {
+		verdict, after = p.decide(s)
+		p.decide = nil
+	}
+	return verdict, func(a step.Answer) step.Verdict {
+		p.mu.Lock()
+		p.answers = append(p.answers, a)
+		p.mu.Unlock()
+		return after(a)
+	}
+}
+
+func (p *process) Note(string)  {}
+func (p *process) Requeued(int) {}
+
+func (p *process) Refuse(why string) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.refusals = append(p.refusals, why)
+}
+
+func rowsOf(t *testing.T, d *database) map[string][]string {
+	t.Helper()
+	rows, err := d.Rows()
+	check(t, err)
+	return rows
+}

@@ -1,0 +1,80 @@
+package mysqltest
+
+import (
+	"bufio"
+	"context"
+	"fmt"
+	"net"
+	"sync/atomic"
+	"time"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+)
+
+// A proxy connects the clients of one process to one database and no other.
+type proxy struct {
+	*database
+	gate      step.Gate
+	isStandIn atomic.Bool
+}
+
+func (d *database) Connect(gate step.Gate, _ *net.TCPAddr) step.Client {
+	return &proxy{database: d, gate: gate}
+}
+
+var _ step.StandIn = (*proxy)(nil)
+
+// StandIn makes x take TLS, and any user and database.
+func (x *proxy) StandIn() { x.isStandIn.Store(true) }
+
+func (x *proxy) Serve(ctx context.Context, client net.Conn) {
+	config := x.server.config
+	conn, err := net.DialTimeout(config.Net, config.Addr, config.Timeout)
+	if err != nil {
+		x.gate.Refuse(fmt.Sprintf("the proxy cannot reach %s: %v", x.server.flavor, err))
+		return
+	}
+	defer conn.Close()
+	s := &session{proxy: x, client: client, socket: client, server: conn, answers: bufio.NewReader(conn), prepared: map[statementID]*request{}}
+	if err := s.begin(); err != nil {
+		return
+	}
+	x.mu.Lock()
+	x.sessions[s] = true
+	x.mu.Unlock()
+	s.serve(ctx)
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	delete(x.sessions, s)
+}
+
+// begin lets the client and the server each log in.
+func (s *session) begin() error {
+	x := s.proxy
+	s.server.SetDeadline(time.Now().Add(x.server.config.Timeout))
+	g, err := readGreeting(s.server)
+	if err != nil {
+		return s.refuse(fmt.Sprintf("%s refuses a connection: %v", x.server.flavor, err))
+	}
+	s.id = g.id
+	x.server.proxied.Store(g.id, true)
+	h, unwelcome := s.greet(g)
+	s.server.SetDeadline(time.Now().Add(x.server.config.Timeout))
+	// A server blocks a host that too often connects without logging in.
+	err = s.logIn(g, h)
+	if unwelcome != nil {
+		writePackets(s.server, 0, comQuit.with(""))
+		return unwelcome
+	}
+	if err == nil {
+		_, err = s.ask(comPing.with("")) // for the status
+	}
+	if err != nil {
+		return s.refuse(fmt.Sprintf("%s refuses a connection: %v", x.server.flavor, err))
+	}
+	if h.database != "" && h.database != x.name {
+		x.addAlias(h.database)
+	}
+	s.server.SetDeadline(time.Time{})
+	return s.reply(&answer{payloads: [][]byte{okPacket(s.status)}})
+}

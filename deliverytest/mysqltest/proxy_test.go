@@ -1,0 +1,309 @@
+//go:build unix
+
+package mysqltest
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"io"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/go-sql-driver/mysql"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/step/steptest"
+)
+
+func TestProxy(t *testing.T) {
+	onEachServer(t, func(t *testing.T, product *step.Database) {
+		for _, options := range []string{"", "&interpolateParams=true"} {
+			check(t, steptest.TestProxy(&product.Product, steptest.Probe{
+				Write: func(c step.Client, addr string) error {
+					db, err := product.Connect(product.URL(c, addr) + options)
+					if err != nil {
+						return err
+					}
+					defer db.Close()
+					if _, err := db.Exec("CREATE TABLE t (n int)"); err != nil {
+						return err
+					}
+					_, err = db.Exec("INSERT INTO t VALUES (?)", 1)
+					return err
+				},
+				Count: func(c step.Client, _ string) (int, error) {
+					rows, err := c.(*proxy).Rows()
+					return len(rows["t"]), err
+				},
+			}))
+		}
+	})
+}
+
+const twoRows = "CREATE TABLE t (id int PRIMARY KEY, n int); INSERT INTO t VALUES (1, 0), (2, 0);"
+
+func TestAnswers(t *testing.T) {
+	onEachServer(t, func(t *testing.T, product *step.Database) {
+		p := attach(t, newDatabase(t, product, twoRows+"CREATE PROCEDURE twice(least int) BEGIN SELECT id FROM t; SELECT id FROM t WHERE id > least; END"))
+		mysql.RegisterReaderHandler("rows", func() io.Reader { return strings.NewReader("8\t0\n9\t0\n") })
+		conn := p.session()
+		for _, c := range []struct {
+			sql                              string
+			args                             []any
+			rows                             int
+			commitsItself, isInTx, hasFailed bool
+		}{
+			{sql: "SELECT * FROM t", rows: 2},
+			{sql: "SELECT * FROM t WHERE id > ?", args: []any{1}, rows: 1},
+			{sql: "SELECT NULL, '' FROM t; UPDATE t SET n = 1", rows: 4, commitsItself: true},
+			{sql: "CALL twice(?)", args: []any{1}, rows: 3, commitsItself: true},
+			{sql: "SELECT (SELECT id FROM t WHERE id <= o.id) FROM t o", rows: 1, hasFailed: true},
+			{sql: "BEGIN", isInTx: true},
+			{sql: "INSERT INTO t VALUES (?, 0)", args: []any{1}, isInTx: true, hasFailed: true},
+			{sql: "DELETE FROM t WHERE id = 2", rows: 1, isInTx: true},
+			{sql: "CREATE TABLE t (n int)", hasFailed: true}, // it commits first
+			{sql: "SET autocommit = 0; DELETE FROM t WHERE id = 7", isInTx: true},
+			{sql: "COMMIT"},
+			{sql: "UPDATE t SET n = 2", rows: 1, isInTx: true},
+			{sql: "SET autocommit = 1"},
+			{sql: "SELECT length(?), repeat('a', 70000)", args: []any{strings.Repeat("a", 3<<20)}, rows: 1},
+		} {
+			err := run(conn, c.sql, c.args...)
+			s, a := p.last()
+			if a.Rows != c.rows || s.CommitsItself != c.commitsItself || a.IsInTx != c.isInTx || a.HasFailed != c.hasFailed ||
+				(err != nil) != c.hasFailed || strings.Contains(a.Remark, " answers: ") != c.hasFailed {
+				t.Errorf("%s commits itself: %t, and has the answer %+v: %v", c.sql, s.CommitsItself, a, err)
+			}
+		}
+		var digests []uint32
+		for _, n := range []int{1, 1, 2} {
+			check(t, run(conn, "SELECT n + ? FROM t", n))
+			_, a := p.last()
+			digests = append(digests, a.Digest)
+		}
+		if digests[0] != digests[1] || digests[1] == digests[2] {
+			t.Errorf("two equal results and another have the digests %d", digests)
+		}
+		var takesFiles bool
+		check(t, p.db.QueryRow("SELECT @@local_infile").Scan(&takesFiles))
+		err := run(conn, "LOAD DATA LOCAL INFILE 'Reader::rows' INTO TABLE t")
+		if _, a := p.last(); takesFiles != (err == nil && a.Rows == 2) {
+			t.Errorf("a file has the answer %+v: %v", a, err)
+		}
+	})
+}
+
+func TestSettingsOfClient(t *testing.T) {
+	onEachServer(t, func(t *testing.T, product *step.Database) {
+		p := attach(t, newDatabase(t, product, twoRows))
+		db, err := sql.Open("mysql", p.url()+"&clientFoundRows=true&collation=utf8mb4_bin&allowNativePasswords=false&tls=preferred")
+		check(t, err)
+		defer db.Close()
+		res, err := db.Exec("UPDATE t SET n = 0")
+		check(t, err)
+		var collation, isolation string
+		check(t, db.QueryRow("SELECT @@collation_connection").Scan(&collation))
+		check(t, db.QueryRow("SHOW VARIABLES LIKE 't%isolation'").Scan(new(string), &isolation))
+		if found, _ := res.RowsAffected(); found != 2 || collation != "utf8mb4_bin" || isolation != "REPEATABLE-READ" {
+			t.Errorf("it finds %d rows, and has %s and %s", found, collation, isolation)
+		}
+		if _, err := db.Exec("DELETE FROM t; DELETE FROM t"); err == nil {
+			t.Error("it may send two statements at once")
+		}
+	})
+}
+
+func TestFailureInTransaction(t *testing.T) {
+	onEachServer(t, func(t *testing.T, product *step.Database) {
+		for failing, want := range map[string]int{"INSERT INTO t VALUES (2)": 1, "COMMIT": 0} {
+			d := newDatabase(t, product, "CREATE TABLE t (n int)")
+			p := attach(t, d)
+			conn := p.session("BEGIN", "INSERT INTO t VALUES (1)")
+			p.once(step.Fail, step.Unchanged)
+			err := run(conn, failing)
+			_, a := p.last()
+			check(t, run(conn, "COMMIT"))
+			if got := len(rowsOf(t, d)["t"]); !hasCode(err, errUnknown) || got != want || a.IsInTx != (want == 1) || a.Remark != "" {
+				t.Errorf("%s gets %v and %+v, and leaves %d rows", failing, err, a, got)
+			}
+		}
+	})
+}
+
+func TestHold(t *testing.T) {
+	onEachServer(t, func(t *testing.T, product *step.Database) {
+		for verdict, want := range map[step.Verdict]int{step.Pass: 1, step.Cut: 0} {
+			d := newDatabase(t, product, "CREATE TABLE t (id int AUTO_INCREMENT PRIMARY KEY)")
+			p, meanwhile := attach(t, d), make(chan int, 1)
+			p.once(step.Hold, func(step.Answer) step.Verdict {
+				rows, _ := d.Rows()
+				meanwhile <- len(rows["t"])
+				return verdict
+			})
+			var id int64
+			if res, err := p.db.Exec("INSERT INTO t VALUES (?)", nil); err == nil {
+				id, _ = res.LastInsertId()
+			}
+			p.end()
+			if early, got := <-meanwhile, len(rowsOf(t, d)["t"]); early != 0 || got != want || id != int64(want) {
+				t.Errorf("with the verdict %d, there are %d rows and then %d, and the client gets the ID %d", verdict, early, got, id)
+			}
+		}
+	})
+}
+
+func TestDown(t *testing.T) {
+	onEachServer(t, func(t *testing.T, product *step.Database) {
+		p := attach(t, newDatabase(t, product, twoRows))
+		leader, other := p.session("DO GET_LOCK('leader', 0)"), p.session()
+		p.once(step.Down, step.Unchanged)
+		if _, err := p.db.Exec("DELETE FROM t"); !errors.Is(err, mysql.ErrInvalidConn) {
+			t.Errorf("the statement gets %v", err)
+		}
+		if run(leader, "DO 1") == nil {
+			t.Error("the session with a lock goes on")
+		}
+		var isMine bool
+		if check(t, other.QueryRowContext(context.Background(), "SELECT GET_LOCK('leader', 20)").Scan(&isMine)); !isMine {
+			t.Error("its lock stays")
+		}
+	})
+}
+
+// start runs a statement in the background, and returns its session.
+func (p *process) start(conn *sql.Conn, sql string) (step.Session, <-chan error) {
+	sessions, ended := make(chan step.Session, 1), make(chan error, 1)
+	p.mu.Lock()
+	p.decide = func(s step.Step) (step.Verdict, step.After) {
+		sessions <- s.Session
+		return step.Pass, step.Unchanged
+	}
+	p.mu.Unlock()
+	go func() { ended <- run(conn, sql) }()
+	return <-sessions, ended
+}
+
+func isBlocked(t *testing.T, s step.Session) bool {
+	t.Helper()
+	is, err := s.IsBlocked()
+	check(t, err)
+	return is
+}
+
+func awaitBlocked(t *testing.T, s step.Session) {
+	t.Helper()
+	for began := time.Now(); !isBlocked(t, s); time.Sleep(time.Millisecond) {
+		if time.Since(began) > 20*time.Second {
+			t.Fatal("the session is never blocked")
+		}
+	}
+}
+
+func TestIsBlocked(t *testing.T) {
+	onEachServer(t, func(t *testing.T, product *step.Database) {
+		p := attach(t, newDatabase(t, product, twoRows))
+		for _, c := range []struct{ takes, waits, releases string }{
+			{"BEGIN; UPDATE t SET n = n + 1", "UPDATE t SET n = SLEEP(0.1) WHERE id = 1", "COMMIT"},
+			{"BEGIN; SELECT * FROM t WHERE id = 5 FOR UPDATE", "INSERT INTO t VALUES (6, 0)", "COMMIT"},
+			{"DO GET_LOCK('a', 0)", "SELECT GET_LOCK('a', 30), SLEEP(0.1)", "DO RELEASE_LOCK('a')"},
+			{"LOCK TABLES t WRITE", "SELECT SLEEP(0.1) FROM t LIMIT 1", "UNLOCK TABLES"},
+			{"BEGIN; SELECT * FROM t", "ALTER TABLE t ADD more int", "COMMIT"},
+		} {
+			holder := p.session(c.takes)
+			s, ended := p.start(p.session(), c.waits)
+			awaitBlocked(t, s)
+			if check(t, run(holder, c.releases)); strings.HasPrefix(c.takes, "BEGIN; UPDATE") && isBlocked(t, s) {
+				t.Errorf("%s is still blocked", c.waits)
+			}
+			check(t, <-ended)
+		}
+		s, ended := p.start(p.session(), "SELECT SLEEP(0.2) FROM t WHERE id = 1 FOR UPDATE")
+		for ; len(ended) == 0; time.Sleep(5 * time.Millisecond) {
+			if isBlocked(t, s) {
+				t.Fatal("a slow statement is blocked")
+			}
+		}
+	})
+}
+
+func TestDeadlock(t *testing.T) {
+	onEachServer(t, func(t *testing.T, product *step.Database) {
+		p := attach(t, newDatabase(t, product, twoRows))
+		a, b := p.session("BEGIN", "UPDATE t SET n = 1 WHERE id = 1"), p.session("BEGIN", "UPDATE t SET n = 1 WHERE id = 2")
+		s, ended := p.start(a, "UPDATE t SET n = 2 WHERE id = 2")
+		awaitBlocked(t, s)
+		if err := errors.Join(run(b, "UPDATE t SET n = 2 WHERE id = 1"), <-ended); !hasCode(err, errDeadlock) {
+			t.Fatal(err)
+		}
+		if slices.ContainsFunc(p.answers, func(a step.Answer) bool { return a.HasFailed == a.IsInTx }) {
+			t.Errorf("not just the loser has left its transaction: %+v", p.answers)
+		}
+		status, err := p.link.Client.(*proxy).server.innoDBStatus()
+		if check(t, err); waitsInInnoDB(status, s.(*session).id) {
+			t.Error("a past deadlock counts as a wait")
+		}
+	})
+}
+
+func TestLocksOfRuns(t *testing.T) {
+	onEachServer(t, func(t *testing.T, product *step.Database) {
+		first, second := attach(t, newDatabase(t, product, twoRows)), attach(t, newDatabase(t, product, twoRows))
+		take := func(p *process) (isMine bool) {
+			check(t, p.session().QueryRowContext(context.Background(), "SELECT GET_LOCK(?, 0)", "leader").Scan(&isMine))
+			return isMine
+		}
+		if got := []bool{take(first), take(second), take(first)}; !slices.Equal(got, []bool{true, true, false}) {
+			t.Errorf("a run, another, and the first again get the lock: %t", got)
+		}
+		if first.end(); !take(attach(t, first.link.Client.(*proxy).database)) {
+			t.Error("a lock outlasts its process")
+		}
+	})
+}
+
+func TestStandIn(t *testing.T) {
+	onEachServer(t, func(t *testing.T, product *step.Database) {
+		d := newDatabase(t, product, twoRows)
+		p := attach(t, d)
+		count := func(dsn string) (n int, err error) {
+			db, err := sql.Open("mysql", dsn)
+			check(t, err)
+			defer db.Close()
+			err = db.QueryRow("SELECT count(*) FROM shop.t").Scan(&n)
+			return n, err
+		}
+		fixed := "app:secret@tcp(" + p.link.Addr() + ")/shop"
+		if _, err := count(fixed); err == nil || !strings.Contains(err.Error(), `asks for the database "shop"`) {
+			t.Errorf("another database gets %v", err)
+		}
+		p.link.Client.(step.StandIn).StandIn()
+		for _, dsn := range []string{fixed, fixed + "?tls=skip-verify"} {
+			if n, err := count(dsn); n != 2 || err != nil {
+				t.Errorf("%s has %d rows: %v", dsn, n, err)
+			}
+		}
+		if _, err := count(strings.Replace(p.url(), d.user, d.server.newName(), 1)); err == nil || len(p.refusals) != 1 {
+			t.Errorf("the pool of an earlier run gets %v, and the gate %q", err, p.refusals)
+		}
+	})
+}
+
+func TestIsBypassed(t *testing.T) {
+	onEachServer(t, func(t *testing.T, product *step.Database) {
+		d := newDatabase(t, product, twoRows)
+		attach(t, d).session()
+		config := d.server.config.Clone()
+		config.DBName = d.name
+		db, err := connect(config)
+		check(t, err)
+		defer db.Close()
+		before, errBefore := d.IsBypassed()
+		check(t, db.Ping())
+		if after, err := d.IsBypassed(); before || !after || errors.Join(errBefore, err) != nil {
+			t.Errorf("it is bypassed: %t and then %t: %v, %v", before, after, errBefore, err)
+		}
+	})
+}

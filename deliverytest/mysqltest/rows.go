@@ -1,0 +1,94 @@
+package mysqltest
+
+import (
+	"context"
+	"database/sql"
+	"encoding/hex"
+	"encoding/json"
+	"fmt"
+	"math/big"
+	"strings"
+)
+
+// This file reads the data of the service, in the forms that PostgreSQL gives it.
+
+func (d *database) Rows() (tables map[string][]string, err error) {
+	for range 10 { // a program may be migrating
+		if tables, err = d.readRows(); !hasCode(err, errUnknownTable, errUnknownColumn, errTableHasChanged, errDeadlock) {
+			break
+		}
+		d.forgetLayout()
+	}
+	return tables, err
+}
+
+// readRows reads all tables in one snapshot.
+func (d *database) readRows() (map[string][]string, error) {
+	l, err := d.currentLayout()
+	if err != nil || len(l.tables) == 0 {
+		return nil, err
+	}
+	tx, err := d.server.admin.BeginTx(context.Background(), &sql.TxOptions{Isolation: sql.LevelRepeatableRead, ReadOnly: true})
+	if err != nil {
+		return nil, err
+	}
+	defer tx.Rollback()
+	tables, queries, keys := map[string][]string{}, make([]string, len(l.tables)), make([][]string, len(l.tables))
+	for i, t := range l.tables {
+		queries[i] = fmt.Sprintf("SELECT %s FROM %s.%s", t.names(func(column) bool { return true }), d.name, quoteName(t.name))
+		tables[t.name] = nil
+		for _, c := range t.columns {
+			keys[i] = append(keys[i], jsonString(c.name)+": ")
+		}
+	}
+	return tables, eachRow(tx, func(i int, values []sql.RawBytes) {
+		t, fields := l.tables[i], make([]string, len(values))
+		for j, value := range values {
+			fields[j] = keys[i][j] + t.columns[j].literal(value)
+		}
+		tables[t.name] = append(tables[t.name], "{"+strings.Join(fields, ", ")+"}")
+	}, strings.Join(queries, "; "))
+}
+
+// literal returns the JSON for a value of c, which a session in UTC has read.
+func (c column) literal(value []byte) string {
+	if value == nil {
+		return "null"
+	}
+	switch text := string(value); c.dataType {
+	case "tinyint", "smallint", "mediumint", "int", "bigint", "decimal", "float", "double", "year":
+		if text = strings.TrimLeft(text, "0"); text == "" || text[0] == '.' { // ZEROFILL pads it
+			return "0" + text
+		}
+		return text
+	case "bit":
+		return new(big.Int).SetBytes(value).String()
+	case "json":
+		return text
+	case "datetime":
+		return `"` + isoTime(text) + `"`
+	case "timestamp":
+		return `"` + isoTime(text) + `+00:00"`
+	case "char", "varchar", "tinytext", "text", "mediumtext", "longtext", "enum", "set", "date", "time", "uuid", "inet4", "inet6":
+		return jsonString(text)
+	}
+	if len(value) == 16 && strings.HasSuffix(c.fullType, "binary(16)") {
+		return fmt.Sprintf(`"%x-%x-%x-%x-%x"`, value[:4], value[4:6], value[6:8], value[8:10], value[10:])
+	}
+	return `"\\x` + hex.EncodeToString(value) + `"`
+}
+
+func isoTime(text string) string {
+	if strings.Contains(text, ".") {
+		text = strings.TrimSuffix(strings.TrimRight(text, "0"), ".")
+	}
+	return strings.Replace(text, " ", "T", 1)
+}
+
+func jsonString(text string) string {
+	var b strings.Builder
+	encoder := json.NewEncoder(&b)
+	encoder.SetEscapeHTML(false)
+	encoder.Encode(text)
+	return strings.TrimSuffix(b.String(), "\n")
+}

@@ -1,0 +1,189 @@
+package mysqltest
+
+import (
+	"context"
+	"crypto/rand"
+	"database/sql"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/go-sql-driver/mysql"
+)
+
+// variable names the environment variable that holds the DSN of a server.
+const variable = "DELIVERYTEST_MYSQL"
+
+// howToStart ends the error for a machine without a server.
+const howToStart = `Install MySQL or MariaDB (on Debian, mariadb-server-core is enough), or start it with
+
+	docker run -d --rm -p 127.0.0.1:3307:3306 -e MYSQL_ROOT_PASSWORD=test --tmpfs /var/lib/mysql mysql:8.4 --skip-log-bin
+
+and set ` + variable + `='root:test@tcp(127.0.0.1:3307)/'`
+
+// ownPrefix starts the name of each database that a test creates, and of each user in a URL.
+const ownPrefix = "deliverytest_"
+
+// A flavor is the product of a server, by its name.
+type flavor string
+
+const (
+	mySQL   flavor = "MySQL"
+	mariaDB flavor = "MariaDB"
+)
+
+func flavorOf(version string) flavor {
+	if strings.Contains(version, string(mariaDB)) {
+		return mariaDB
+	}
+	return mySQL
+}
+
+// A server is one test's connection to MySQL or MariaDB.
+//
+// The names of its databases start with a random prefix, which is also the name of a lock
+// that it holds. So a database whose prefix is a free lock was left by a killed test.
+type server struct {
+	config *mysql.Config
+	flavor flavor
+	prefix string
+	// opened is a time after the test has made its messages.
+	opened time.Time
+	// admin has no default database, and presence holds the lock.
+	admin    *sql.DB
+	presence *sql.Conn
+	count    atomic.Int64
+	// proxied has the ID of each session that a proxy has opened as a key.
+	proxied sync.Map
+
+	drops      sync.WaitGroup
+	mu         sync.Mutex
+	dropErrors []error
+}
+
+// temporaryDSN is that of the server which the tests of a program share.
+var temporaryDSN = sync.OnceValues(startTemporary)
+
+// adminMode takes any row that a service has stored, and keeps its ID.
+const adminMode = "'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES'"
+
+// open connects to the server that [variable] names, or else to a temporary one,
+// and drops the databases that killed tests have left there.
+func open() (_ *server, err error) {
+	s, dsn := &server{opened: time.Now()}, os.Getenv(variable)
+	if dsn == "" {
+		if dsn, err = temporaryDSN(); err != nil {
+			return nil, err
+		}
+	}
+	if s.config, err = parse(dsn); err != nil {
+		return nil, fmt.Errorf("%s %w", variable, err)
+	}
+	random := make([]byte, 8)
+	if _, err := rand.Read(random); err != nil {
+		return nil, err
+	}
+	s.prefix = ownPrefix + hex.EncodeToString(random)
+	config := s.config.Clone()
+	config.MultiStatements, config.InterpolateParams = true, true
+	config.Params = map[string]string{
+		"sql_mode": adminMode, "time_zone": "'+00:00'", "autocommit": "1", "foreign_key_checks": "0", "sql_quote_show_create": "1",
+		"lock_wait_timeout": "30", "innodb_lock_wait_timeout": "30", "wait_timeout": "86400",
+	}
+	if s.admin, err = connect(config); err != nil {
+		return nil, err
+	}
+	s.admin.SetMaxOpenConns(10)
+	s.admin.SetMaxIdleConns(10)
+	if s.presence, err = s.admin.Conn(context.Background()); err != nil {
+		s.admin.Close()
+		return nil, fmt.Errorf("cannot connect to MySQL at %s: %w", s.config.Addr, err)
+	}
+	if err := s.prepare(); err != nil {
+		return nil, errors.Join(err, s.close())
+	}
+	return s, nil
+}
+
+func (s *server) prepare() error {
+	var version string
+	if err := s.presence.QueryRowContext(context.Background(), "SELECT VERSION(), GET_LOCK(?, 0)", s.prefix).Scan(&version, new(int)); err != nil {
+		return err
+	}
+	s.flavor = flavorOf(version)
+	if _, err := s.innoDBStatus(); hasCode(err, errNeedsRight) {
+		return fmt.Errorf("the test cannot see which session waits for a lock: %w; run GRANT PROCESS ON *.* TO %s", err, s.account())
+	} else if err != nil {
+		return err
+	}
+	return s.sweep()
+}
+
+// account returns the user as GRANT takes it.
+func (s *server) account() string {
+	account := s.config.User + "@%"
+	_ = s.admin.QueryRow("SELECT CURRENT_USER()").Scan(&account) // it only improves a hint
+	at := strings.LastIndexByte(account, '@')
+	return "'" + account[:at] + "'@'" + account[at+1:] + "'"
+}
+
+// parse reads a DSN, and keeps only what it takes to log in. Its errors do not quote it, since it may hold a password.
+func parse(dsn string) (*mysql.Config, error) {
+	given, err := mysql.ParseDSN(dsn)
+	if err != nil || !slices.Contains([]string{"tcp", "tcp4", "tcp6", "unix"}, given.Net) || given.User == "mysql" && strings.HasPrefix(given.Passwd, "//") {
+		return nil, errors.New("must have the form USER:PASSWORD@tcp(HOST:PORT)/")
+	}
+	if !slices.Contains([]string{"", "false", "preferred"}, given.TLSConfig) {
+		return nil, errors.New("asks for TLS, which is not supported: the tests must read the statements")
+	}
+	config := mysql.NewConfig()
+	config.User, config.Passwd, config.Net, config.Addr = given.User, given.Passwd, given.Net, given.Addr
+	config.AllowCleartextPasswords, config.ServerPubKey, config.Timeout = given.AllowCleartextPasswords, given.ServerPubKey, 30*time.Second
+	return config, nil
+}
+
+var ownName = regexp.MustCompile(`^(` + ownPrefix + `[0-9a-f]{16})_\d+$`)
+
+func (s *server) sweep() error {
+	found, err := texts(s.admin, "SHOW DATABASES")
+	for _, row := range found {
+		var isLeft bool
+		if m := ownName.FindStringSubmatch(row[0]); m != nil && s.admin.QueryRow("SELECT IS_FREE_LOCK(?)", m[1]).Scan(&isLeft) == nil && isLeft {
+			_ = s.drop(row[0]) // another test may be sweeping too, and a later one will try again
+		}
+	}
+	return err
+}
+
+// newName returns one that nothing else has had.
+func (s *server) newName() string { return fmt.Sprintf("%s_%d", s.prefix, s.count.Add(1)) }
+
+func (s *server) drop(name string) error {
+	_, err := s.admin.Exec("DROP DATABASE IF EXISTS " + name)
+	return err
+}
+
+// dropLater drops a database in the background. [server.close] waits for that, and returns any error.
+func (s *server) dropLater(name string) {
+	s.drops.Add(1)
+	go func() {
+		defer s.drops.Done()
+		if err := s.drop(name); err != nil {
+			s.mu.Lock()
+			defer s.mu.Unlock()
+			s.dropErrors = append(s.dropErrors, fmt.Errorf("dropping %s: %w", name, err))
+		}
+	}()
+}
+
+func (s *server) close() error {
+	s.drops.Wait()
+	return errors.Join(append(s.dropErrors, s.presence.Close(), s.admin.Close())...)
+}
