@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"time"
 )
 
 // A database is one that the test has created, as one run uses it. It is a [step.Store].
@@ -75,13 +76,32 @@ func (d *database) touch(names ...string) {
 	}
 }
 
-func (d *database) IsBypassed() (bool, error) {
+// connected returns the sessions that the server has in d.
+func (d *database) connected() (ids []sessionID, err error) {
 	found, err := texts(d.server.admin, "SELECT id FROM information_schema.processlist WHERE db = ?", d.name)
-	return slices.ContainsFunc(found, func(row []string) bool {
+	for _, row := range found {
 		id, _ := strconv.ParseUint(row[0], 10, 64)
-		_, isProxied := d.server.proxied.Load(sessionID(id))
+		ids = append(ids, sessionID(id))
+	}
+	return ids, err
+}
+
+func (d *database) IsBypassed() (bool, error) {
+	ids, err := d.connected()
+	return slices.ContainsFunc(ids, func(id sessionID) bool {
+		_, isProxied := d.server.proxied.Load(id)
 		return !isProxied
 	}), err
+}
+
+// kill ends a session in d, and waits for a while until it is gone.
+func (d *database) kill(id sessionID) {
+	for began := time.Now(); time.Since(began) < patience; time.Sleep(5 * time.Millisecond) {
+		if ids, _ := d.connected(); !slices.Contains(ids, id) {
+			return
+		}
+		d.server.admin.Exec(fmt.Sprint("KILL ", id)) // it may have ended meanwhile
+	}
 }
 
 func (d *database) MaxConnections() (int, error) {

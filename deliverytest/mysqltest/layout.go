@@ -75,7 +75,7 @@ func (d *database) readLayout() (*layout, error) {
 		"SELECT trigger_name, event_object_table, event_manipulation FROM information_schema.triggers WHERE trigger_schema = ? ORDER BY action_order, 1",
 	} {
 		var err error
-		if found[i], err = texts(d.server.admin, query, d.name); err != nil {
+		if found[i], err = texts(d.server.admin, query, d.name); err != nil && !hasCode(err, errUnknownTable) { // MariaDB may lack its table of routines
 			return nil, err
 		}
 	}

@@ -10,9 +10,11 @@ import (
 
 // This file finds out whether a session waits for a lock.
 //
-// For a row, only the status of InnoDB is both current and in each server: information_schema
-// has a cache, and performance_schema is often off. A wait ends there as the lock is granted.
-// Any other lock shows in the state of the session, which lasts until its thread has woken up.
+// No one source will do, since performance_schema is often off. So it asks these, in order:
+//
+//   - The status of InnoDB, in which a wait for a row ends as the lock is granted.
+//   - The state of the session, for any other lock. That lasts until its thread has woken up.
+//   - A fresh [census], since the status of MySQL leaves out a transaction that has yet to write, or to lock for an update.
 
 // A sessionID is the number that the server has given a session.
 type sessionID uint32
@@ -20,6 +22,8 @@ type sessionID uint32
 const (
 	// usualAnswer is the time in which most requests end. It is not worth asking about a younger one.
 	usualAnswer = 2 * time.Millisecond
+	// slowAnswer is the same for a census, which takes longer.
+	slowAnswer = 30 * time.Millisecond
 	// wakingUp is the time that a thread gets to notice that it has its lock.
 	wakingUp = 5 * time.Millisecond
 )
@@ -35,22 +39,28 @@ func (s *session) IsBlocked() (bool, error) {
 	if sent == nil || time.Since(*sent) < usualAnswer {
 		return false, nil
 	}
-	isBlocked, err := s.proxy.server.waitsForLock(s.id)
+	isBlocked, err := s.proxy.server.waitsForLock(s.id, time.Since(*sent))
 	if err != nil {
 		return false, fmt.Errorf("asking %s for its locks: %w", s.proxy.server.flavor, err)
 	}
 	return isBlocked && s.sent.Load() == sent, nil
 }
 
-func (s *server) waitsForLock(id sessionID) (bool, error) {
-	if status, err := s.innoDBStatus(); err != nil || waitsInInnoDB(status, id) {
+func (s *server) waitsForLock(id sessionID, age time.Duration) (bool, error) {
+	status, err := s.innoDBStatus()
+	inInnoDB := activityIn(status, id)
+	if err != nil || inInnoDB == waiting {
 		return err == nil, err
 	}
-	if isWaiting, err := s.isInWaitingState(id); !isWaiting {
+	switch isWaiting, err := s.isInWaitingState(id); {
+	case isWaiting:
+		time.Sleep(wakingUp)
+		return s.isInWaitingState(id)
+	case err == nil && inInnoDB == unlisted && s.flavor == mySQL && age >= slowAnswer:
+		return s.census.showsWait(s.admin, id)
+	default:
 		return false, err
 	}
-	time.Sleep(wakingUp)
-	return s.isInWaitingState(id)
 }
 
 func (s *server) innoDBStatus() (status string, err error) {
@@ -58,32 +68,32 @@ func (s *server) innoDBStatus() (status string, err error) {
 	return status, err
 }
 
-var lockWait = regexp.MustCompile(`\nLOCK WAIT .*\n(?:MySQL|MariaDB) thread id (\d+),`)
+// An activity is what the status of InnoDB says about a session.
+type activity int
 
-func waitsInInnoDB(status string, id sessionID) bool {
+const (
+	unlisted activity = iota
+	running
+	waiting
+)
+
+var listed = regexp.MustCompile(`\n(LOCK WAIT )?.*\n(?:MySQL|MariaDB) thread id (\d+),`)
+
+func activityIn(status string, id sessionID) activity {
 	_, present, _ := strings.Cut(status, "\nLIST OF TRANSACTIONS FOR EACH SESSION:") // the latest deadlock comes before it
-	return slices.ContainsFunc(lockWait.FindAllStringSubmatch(present, -1), func(m []string) bool { return m[1] == fmt.Sprint(id) })
+	for _, m := range listed.FindAllStringSubmatch(present, -1) {
+		switch {
+		case m[2] != fmt.Sprint(id):
+		case m[1] != "":
+			return waiting
+		default:
+			return running
+		}
+	}
+	return unlisted
 }
 
 func (s *server) isInWaitingState(id sessionID) (bool, error) {
-	state, _, err := s.stateOf(id)
-	return slices.Contains(waitingStates, state), err
-}
-
-func (s *server) stateOf(id sessionID) (state string, exists bool, err error) {
 	found, err := texts(s.admin, fmt.Sprint("SELECT state FROM information_schema.processlist WHERE id = ", id))
-	if len(found) == 0 {
-		return "", false, err
-	}
-	return found[0][0], true, err
-}
-
-// kill ends a session of a proxy, and waits for a while until it is gone.
-func (s *server) kill(id sessionID) {
-	s.admin.Exec(fmt.Sprint("KILL ", id)) // it may have ended
-	for began := time.Now(); time.Since(began) < patience; time.Sleep(time.Millisecond) {
-		if _, exists, _ := s.stateOf(id); !exists {
-			return
-		}
-	}
+	return len(found) > 0 && slices.Contains(waitingStates, found[0][0]), err
 }

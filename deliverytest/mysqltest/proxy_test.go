@@ -208,6 +208,7 @@ func TestIsBlocked(t *testing.T) {
 		for _, c := range []struct{ takes, waits, releases string }{
 			{"BEGIN; UPDATE t SET n = n + 1", "UPDATE t SET n = SLEEP(0.1) WHERE id = 1", "COMMIT"},
 			{"BEGIN; SELECT * FROM t WHERE id = 5 FOR UPDATE", "INSERT INTO t VALUES (6, 0)", "COMMIT"},
+			{"BEGIN; UPDATE t SET n = n + 1", "SELECT SLEEP(0.1) FROM t WHERE id = 1 LOCK IN SHARE MODE", "COMMIT"},
 			{"DO GET_LOCK('a', 0)", "SELECT GET_LOCK('a', 30), SLEEP(0.1)", "DO RELEASE_LOCK('a')"},
 			{"LOCK TABLES t WRITE", "SELECT SLEEP(0.1) FROM t LIMIT 1", "UNLOCK TABLES"},
 			{"BEGIN; SELECT * FROM t", "ALTER TABLE t ADD more int", "COMMIT"},
@@ -242,7 +243,7 @@ func TestDeadlock(t *testing.T) {
 			t.Errorf("not just the loser has left its transaction: %+v", p.answers)
 		}
 		status, err := p.link.Client.(*proxy).server.innoDBStatus()
-		if check(t, err); waitsInInnoDB(status, s.(*session).id) {
+		if check(t, err); activityIn(status, s.(*session).id) == waiting {
 			t.Error("a past deadlock counts as a wait")
 		}
 	})

@@ -62,6 +62,7 @@ type server struct {
 	count    atomic.Int64
 	// proxied has the ID of each session that a proxy has opened as a key.
 	proxied sync.Map
+	census  census
 
 	drops      sync.WaitGroup
 	mu         sync.Mutex

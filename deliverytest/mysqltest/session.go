@@ -93,7 +93,7 @@ func (s *session) end() {
 	s.socket.Close()
 	s.server.SetDeadline(time.Now().Add(patience))
 	if a, err := s.ask(comResetConnection.with("")); err != nil || a.HasFailed {
-		s.proxy.server.kill(s.id)
+		s.proxy.kill(s.id)
 	} else {
 		writePackets(s.server, 0, comQuit.with(""))
 	}

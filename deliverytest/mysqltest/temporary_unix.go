@@ -38,7 +38,7 @@ var (
 			"--loose-mysqlx=OFF", "--event-scheduler=OFF", "--innodb-flush-method=nosync", "--loose-innodb-redo-log-capacity=64M", "--loose-innodb-log-writer-threads=OFF",
 			"--loose-auto-generate-certs=OFF", "--loose-sha256-password-auto-generate-rsa-keys=OFF", "--loose-caching-sha2-password-auto-generate-rsa-keys=OFF",
 		},
-		mariaDB: {"--skip-grant-tables", "--loose-debug-no-sync", "--innodb-log-file-size=32M", "--loose-skip-ssl"},
+		mariaDB: {"--skip-grant-tables", "--loose-debug-no-sync", "--loose-innodb-flush-method=nosync", "--innodb-log-file-size=32M", "--loose-skip-ssl"},
 	}
 )
 
@@ -100,8 +100,7 @@ func (t *temporaryServer) path(name string) string { return filepath.Join(t.dir,
 
 func (t *temporaryServer) dsn() string { return "root@unix(" + t.path("socket") + ")/" }
 
-// run starts the program, and returns a channel that gets its end.
-func (t *temporaryServer) run(more ...string) <-chan error {
+func (t *temporaryServer) run(more ...string) (temporary.Process, error) {
 	args := slices.Concat([]string{
 		"--no-defaults", "--datadir=" + t.path("data"), "--tmpdir=" + t.dir, "--socket=" + t.path("socket"),
 		"--pid-file=" + t.path("pid"), "--secure-file-priv=" + t.dir,
@@ -113,37 +112,44 @@ func (t *temporaryServer) run(more ...string) <-chan error {
 }
 
 func (t *temporaryServer) start() error {
-	if t.flavor == mariaDB { // its script for this needs programs that the server comes without
-		if err := <-t.account.Start(t.path("log"), "mkdir", t.path("data")); err != nil {
-			return err
+	if err := t.initialize(); err != nil {
+		return err
+	}
+	server, err := t.run()
+	if err != nil {
+		return err
+	}
+	for began := time.Now(); !t.greets(); time.Sleep(10 * time.Millisecond) {
+		if server.HasEnded() || time.Since(began) > 2*time.Minute {
+			return errors.New("the server does not start")
 		}
-	} else if err := <-t.run("--initialize-insecure"); err != nil {
-		return err
 	}
-	if err := t.await(t.run()); err != nil || t.flavor != mariaDB {
-		return err
+	if t.flavor == mariaDB {
+		return t.allowRoutines()
 	}
-	return t.allowRoutines()
+	return nil
 }
 
-// await returns when the server greets a client.
-func (t *temporaryServer) await(ended <-chan error) error {
-	for timeout := time.After(2 * time.Minute); ; {
-		if conn, err := net.Dial("unix", t.path("socket")); err == nil {
-			conn.SetDeadline(time.Now().Add(time.Minute))
-			_, err := readGreeting(conn)
-			if conn.Close(); err == nil {
-				return nil
-			}
-		}
-		select {
-		case err := <-ended:
-			return errors.Join(errors.New("the server has ended"), err)
-		case <-timeout:
-			return errors.New("the server does not start")
-		case <-time.After(10 * time.Millisecond):
-		}
+func (t *temporaryServer) initialize() error {
+	if t.flavor == mariaDB { // it starts on an empty directory, and its script needs programs that the server comes without
+		return t.account.Command("mkdir", t.path("data")).Run()
 	}
+	p, err := t.run("--initialize-insecure")
+	if err != nil {
+		return err
+	}
+	return p.Wait()
+}
+
+func (t *temporaryServer) greets() bool {
+	conn, err := net.Dial("unix", t.path("socket"))
+	if err != nil {
+		return false
+	}
+	defer conn.Close()
+	conn.SetDeadline(time.Now().Add(time.Minute))
+	_, err = readGreeting(conn)
+	return err == nil
 }
 
 var routineTable = regexp.MustCompile(`(?m)^CREATE TABLE IF NOT EXISTS proc .*;`)

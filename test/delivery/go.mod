@@ -13,14 +13,17 @@ require (
 	github.com/uptrace/bun v1.3.0
 	github.com/uptrace/bun/dialect/pgdialect v1.3.0
 	github.com/uptrace/bun/driver/pgdriver v1.3.0
+	gorm.io/driver/mysql v1.5.7
 	gorm.io/driver/postgres v1.6.3
 	gorm.io/gorm v1.31.2
 )
 
 require (
+	filippo.io/edwards25519 v1.2.0 // indirect
 	github.com/antithesishq/antithesis-sdk-go v0.7.2-default-no-op // indirect
 	github.com/davecgh/go-spew v1.1.1 // indirect
 	github.com/eapache/go-resiliency v1.7.0 // indirect
+	github.com/go-sql-driver/mysql v1.11.0 // indirect
 	github.com/google/go-tpm v0.9.8 // indirect
 	github.com/hashicorp/go-uuid v1.0.3 // indirect
 	github.com/jcmturner/aescts/v2 v2.0.0 // indirect
@@ -47,6 +50,7 @@ require (
 	github.com/cespare/xxhash/v2 v2.3.0 // indirect
 	github.com/confluentinc/confluent-kafka-go/v2 v2.11.1
 	github.com/deliverylint/deliverylint/deliverytest/kafkatest v0.0.0
+	github.com/deliverylint/deliverylint/deliverytest/mysqltest v0.0.0
 	github.com/deliverylint/deliverylint/deliverytest/natstest v0.0.0
 	github.com/deliverylint/deliverylint/deliverytest/rabbitmqtest v0.0.0
 	github.com/jackc/pgpassfile v1.0.0 // indirect
@@ -75,6 +79,8 @@ replace (
 )
 
 replace github.com/deliverylint/deliverylint/deliverytest/kafkatest => ../../deliverytest/kafkatest
+
+replace github.com/deliverylint/deliverylint/deliverytest/mysqltest => ../../deliverytest/mysqltest
 
 replace github.com/deliverylint/deliverylint/deliverytest/natstest => ../../deliverytest/natstest
 

@@ -37,8 +37,11 @@ type testCase struct {
 	fails string
 }
 
+// flawCases have the same verdicts in each dialect.
+func flawCases() []testCase { return slices.Concat(inboxCases(), orderCases(), relayCases()) }
+
 func allCases() []testCase {
-	return slices.Concat(inboxCases(), orderCases(), relayCases(), resultCases(), compareCases(), acceptCases(), storedCases(), driverCases(), misuseCases(), httpCases(), lateAnswerCases())
+	return slices.Concat(flawCases(), resultCases(), compareCases(), acceptCases(), storedCases(), driverCases(), misuseCases(), httpCases(), lateAnswerCases())
 }
 
 // TestMain has more cases run at once than there are processors, since those of programs mostly wait.
@@ -61,7 +64,7 @@ const caseVariable = "DELIVERY_CASE"
 
 func TestChild(t *testing.T) {
 	name := os.Getenv(caseVariable)
-	for _, c := range slices.Concat(allCases(), auxiliaryCases(), programCases(), serverCases(), closedCases(), operationCases(), timedCases(), []testCase{orphans, masked, noDatabase}) {
+	for _, c := range slices.Concat(allCases(), auxiliaryCases(), programCases(), serverCases(), closedCases(), operationCases(), timedCases(), mysqlCases(), []testCase{orphans, masked, noDatabase, tenStatements(10), tenStatements(100)}) {
 		if c.name == name {
 			t.Cleanup(func() { checkGoroutines(t) })
 			c.test(t)
@@ -75,7 +78,7 @@ func TestChild(t *testing.T) {
 
 // checkGoroutines fails if a goroutine of the library or of a driver stays.
 func checkGoroutines(t *testing.T) {
-	left := regexp.MustCompile(`deliverytest[./]|database/sql|jackc|lib/pq`)
+	left := regexp.MustCompile(`deliverytest[./]|database/sql|jackc|lib/pq|go-sql-driver`)
 	for deadline := time.Now().Add(20 * time.Second); ; time.Sleep(10 * time.Millisecond) {
 		stacks := make([]byte, 1<<20)
 		_, others, _ := strings.Cut(string(stacks[:runtime.Stack(stacks, true)]), "\n\n")

@@ -37,7 +37,7 @@ func inboxCases() []testCase {
 			return run(ctx, a.db, creditSQL, e.Account, e.Cents)
 		})},
 		{name: "recordOutside", only: "message_1/crash", fails: "crashes before INSERT inbox, " + twice, test: of(func(ctx context.Context, a *app, e event) error {
-			if isSeen, err := changes(ctx, a.db, `SELECT FROM inbox WHERE id = $1`, e.ID); err != nil || isSeen {
+			if isSeen, err := a.isInInbox(e); err != nil || isSeen {
 				return err
 			}
 			if err := run(ctx, a.db, creditSQL, e.Account, e.Cents); err != nil {
@@ -46,7 +46,7 @@ func inboxCases() []testCase {
 			return run(ctx, a.db, claimSQL, e.ID)
 		})},
 		{name: "checkOutside", only: "message_1/duplicate_race", fails: "two replicas get message 1 at once, " + twice + ".*PAUSED", test: of(func(ctx context.Context, a *app, e event) error {
-			if isSeen, err := changes(ctx, a.db, `SELECT FROM inbox WHERE id = $1`, e.ID); err != nil || isSeen {
+			if isSeen, err := a.isInInbox(e); err != nil || isSeen {
 				return err
 			}
 			return a.inTx(ctx, func(tx *sql.Tx) error {
@@ -72,7 +72,7 @@ func inboxCases() []testCase {
 			}
 			return nil
 		}, first, second)},
-		{name: "claimOnPool", only: "message_1/crash", fails: lost + ".*on another connection: INSERT INTO inbox", test: of(func(ctx context.Context, a *app, e event) error {
+		{name: "claimOnPool", only: "message_1/crash", fails: lost + ".*on another connection: INSERT (IGNORE )?INTO inbox", test: of(func(ctx context.Context, a *app, e event) error {
 			return a.inTx(ctx, func(tx *sql.Tx) error {
 				if isNew, err := changes(ctx, a.db, claimSQL, e.ID); err != nil || !isNew {
 					return err
@@ -81,11 +81,11 @@ func inboxCases() []testCase {
 			})
 		})},
 
-		{name: "loserOfRaceFails", test: messages(newService("", claimUnlessSeen))},
-		{name: "claimWithoutKey", only: "message_1/duplicate_race", fails: twice, test: messages(newService("ALTER TABLE inbox DROP CONSTRAINT inbox_pkey", claimUnlessSeen))},
-		{name: "singleInsertWithKey", test: messages(newService("CREATE TABLE payments (id text UNIQUE DEFERRABLE INITIALLY DEFERRED)", insertUnlessSeen))},
-		{name: "singleInsertWithoutKey", fails: `at once, payments has the extra row.*PAUSED before this commits`, test: messages(newService("CREATE TABLE payments (id text)", insertUnlessSeen))},
-		{name: "duplicateFails", only: "message_1/duplicate$", fails: "message 1 is never acknowledged: .*duplicate key", test: of(func(ctx context.Context, a *app, e event) error {
+		{name: "loserOfRaceFails", test: messages(readCommitted("", claimUnlessSeen))},
+		{name: "claimWithoutKey", only: "message_1/duplicate_race", fails: twice, test: messages(readCommitted("ALTER TABLE inbox DROP CONSTRAINT inbox_pkey", claimUnlessSeen))},
+		{name: "singleInsertWithKey", test: messages(readCommitted("CREATE TABLE payments (id text UNIQUE DEFERRABLE INITIALLY DEFERRED)", insertUnlessSeen))},
+		{name: "singleInsertWithoutKey", fails: `at once, payments has the extra row.*PAUSED before this commits`, test: messages(readCommitted("CREATE TABLE payments (id text)", insertUnlessSeen))},
+		{name: "duplicateFails", only: "message_1/duplicate$", fails: "message 1 is never acknowledged: .*(duplicate key|Duplicate entry)", test: of(func(ctx context.Context, a *app, e event) error {
 			return run(ctx, a.db, `INSERT INTO inbox VALUES ($1)`, e.ID)
 		})},
 
@@ -100,7 +100,7 @@ func inboxCases() []testCase {
 		{name: "spinLock", only: "(message_1|recorded)/duplicate_race", test: of(func(ctx context.Context, a *app, e event) error {
 			return a.inTx(ctx, func(tx *sql.Tx) error {
 				for isMine := false; !isMine; {
-					if err := tx.QueryRow(`SELECT pg_try_advisory_xact_lock(1)`).Scan(&isMine); err != nil {
+					if err := tx.QueryRow(spoken.pick(`SELECT pg_try_advisory_xact_lock(1)`, `SELECT count(*) FROM accounts WHERE id = 'bob' FOR UPDATE SKIP LOCKED`)).Scan(&isMine); err != nil {
 						return err
 					}
 				}
@@ -114,7 +114,7 @@ func inboxCases() []testCase {
 		{name: "retriesUntilDone", test: of(retrying(1000, nil))},
 		{name: "givesUp", only: "message_1/outage", fails: "the database refuses each step from BEGIN on, " + lost, test: of(retrying(10, nil))},
 		{name: "deadLetter", test: messages(withDeadLetters("publish:credits.dead"))},
-		{name: "duplicateIsDeadLetter", only: "message_1/duplicate$", fails: "message 1 ends as a dead letter each time.*PostgreSQL answers: duplicate key", test: func(t *testing.T) {
+		{name: "duplicateIsDeadLetter", only: "message_1/duplicate$", fails: "message 1 ends as a dead letter each time.*(PostgreSQL answers: duplicate key|(MySQL|MariaDB) answers: Duplicate entry)", test: func(t *testing.T) {
 			s := newService("", func(ctx context.Context, a *app, e event) error {
 				if run(ctx, a.db, `INSERT INTO inbox VALUES ($1)`, e.ID) != nil {
 					return a.Publish("credits.dead", e)
@@ -154,6 +154,16 @@ func inboxCases() []testCase {
 	}
 }
 
+// readCommitted is as newService, at the level that is the default only of PostgreSQL. At that of MySQL, an INSERT locks the gaps that it reads.
+func readCommitted(schema string, handle handler) service {
+	s := newService(schema, nil)
+	s.Start = func(p *deliverytest.Process) (deliverytest.Handler[event], error) {
+		a, err := openApp(p, p.URL()+map[dialect]string{mySQL: "&transaction_isolation='READ-COMMITTED'", mariaDB: "&tx_isolation='READ-COMMITTED'"}[spoken])
+		return func(ctx context.Context, e event) error { return handle(ctx, a, e) }, err
+	}
+	return s
+}
+
 func claimUnlessSeen(ctx context.Context, a *app, e event) error {
 	return a.inTx(ctx, func(tx *sql.Tx) error {
 		isNew, err := changes(ctx, tx, `INSERT INTO inbox SELECT $1 WHERE NOT EXISTS (SELECT FROM inbox WHERE id = $1)`, e.ID)
@@ -172,7 +182,7 @@ func readAndWrite(lock string) handler {
 	return func(ctx context.Context, a *app, e event) error {
 		return a.once(ctx, e.ID, func(tx *sql.Tx) error {
 			var cents int
-			if err := tx.QueryRow(`SELECT cents FROM accounts WHERE id = $1`+lock, e.Account).Scan(&cents); err != nil {
+			if err := queryRow(tx, `SELECT cents FROM accounts WHERE id = $1`+lock, e.Account).Scan(&cents); err != nil {
 				return err
 			}
 			return run(ctx, tx, `UPDATE accounts SET cents = $2 WHERE id = $1`, e.Account, cents+e.Cents)
@@ -210,13 +220,14 @@ func withDeadLetters(declared ...string) service {
 // leased claims a message for five minutes, and refuses it while another delivery has the claim.
 func leased() service {
 	return newService("CREATE TABLE claims (id text PRIMARY KEY, until timestamptz, done bool DEFAULT false)", func(ctx context.Context, a *app, e event) error {
-		isMine, err := changes(ctx, a.db, `INSERT INTO claims VALUES ($1, now() + interval '5 minutes')
-			ON CONFLICT (id) DO UPDATE SET until = excluded.until WHERE claims.until < now() AND NOT claims.done`, e.ID)
+		isMine, err := changes(ctx, a.db, `INSERT INTO claims (id, until) VALUES ($1, now() + interval '5 minutes') `+spoken.pick(
+			`ON CONFLICT (id) DO UPDATE SET until = excluded.until WHERE claims.until < now() AND NOT claims.done`,
+			`ON DUPLICATE KEY UPDATE until = IF(until < now() AND NOT done, VALUES(until), until)`), e.ID)
 		if err != nil {
 			return err
 		}
 		if !isMine {
-			return a.db.QueryRow(`SELECT FROM claims WHERE id = $1 AND done`, e.ID).Scan()
+			return queryRow(a.db, `SELECT 1 FROM claims WHERE id = $1 AND done`, e.ID).Scan(new(int))
 		}
 		return a.inTx(ctx, func(tx *sql.Tx) error {
 			return errors.Join(run(ctx, tx, creditSQL, e.Account, e.Cents), run(ctx, tx, `UPDATE claims SET done = true WHERE id = $1`, e.ID))

@@ -66,7 +66,7 @@ func guardInGo(lock string) handler {
 	return func(ctx context.Context, a *app, e event) error {
 		return a.inTx(ctx, func(tx *sql.Tx) error {
 			var version int
-			if err := tx.QueryRow(`SELECT version FROM accounts WHERE id = $1`+lock, e.Account).Scan(&version); err != nil || version >= e.Version {
+			if err := queryRow(tx, `SELECT version FROM accounts WHERE id = $1`+lock, e.Account).Scan(&version); err != nil || version >= e.Version {
 				return err
 			}
 			return run(ctx, tx, `UPDATE accounts SET status = $2, version = $3 WHERE id = $1`, e.Account, e.Status, e.Version)

@@ -77,7 +77,11 @@ func withRelay(handle handler, round func(context.Context, *app) error) service 
 func place(tx *sql.Tx, e event) (body string, err error) {
 	var id int
 	var code string
-	err = tx.QueryRow(`INSERT INTO orders (account) VALUES ($1) RETURNING id, code`, e.Account).Scan(&id, &code)
+	if spoken == postgreSQL {
+		err = tx.QueryRow(`INSERT INTO orders (account) VALUES ($1) RETURNING id, code`, e.Account).Scan(&id, &code)
+	} else if _, err = tx.Exec(`INSERT INTO orders (account) VALUES (?)`, e.Account); err == nil {
+		err = tx.QueryRow(`SELECT id, code FROM orders WHERE id = LAST_INSERT_ID()`).Scan(&id, &code)
+	}
 	return fmt.Sprintf(`{"order": %d, "code": %q}`, id, code), err
 }
 
@@ -106,14 +110,14 @@ func (r relay) round(ctx context.Context, a *app) error {
 	return a.inTx(ctx, func(tx *sql.Tx) error {
 		var id int
 		var body string
-		if err := tx.QueryRow(`SELECT id, body FROM outbox WHERE sent_at IS NULL AND due <= now() `+r.filter+` ORDER BY id LIMIT 1 `+r.lock).Scan(&id, &body); err != nil {
+		if err := queryRow(tx, `SELECT id, body FROM outbox WHERE sent_at IS NULL AND due <= now() `+r.filter+` ORDER BY id LIMIT 1 `+r.lock).Scan(&id, &body); err != nil {
 			return err
 		}
 		switch err := a.Publish("orders.placed", body); {
 		case err == nil, r.isCareless:
 			return run(ctx, tx, `UPDATE outbox SET sent_at = now() WHERE id = $1`, id)
 		case r.backoff != "":
-			return run(ctx, tx, `UPDATE outbox SET tries = tries + 1, due = now() + $2::interval WHERE id = $1`, id, r.backoff)
+			return run(ctx, tx, `UPDATE outbox SET tries = tries + 1, due = now() + interval '`+r.backoff+`' WHERE id = $1`, id)
 		default:
 			return err
 		}
@@ -123,9 +127,8 @@ func (r relay) round(ctx context.Context, a *app) error {
 // leasing returns a round that takes a row by an assignment, outside any transaction.
 func leasing(assignment string) func(context.Context, *app) error {
 	return func(ctx context.Context, a *app) error {
-		var id int
-		var body string
-		if err := a.db.QueryRow(`UPDATE outbox SET `+assignment+` WHERE sent_at IS NULL AND due <= now() RETURNING id, body`).Scan(&id, &body); err != nil {
+		id, body, err := a.take(ctx, assignment)
+		if err != nil {
 			return err
 		}
 		if err := a.Publish("orders.placed", body); err != nil {
@@ -133,6 +136,24 @@ func leasing(assignment string) func(context.Context, *app) error {
 		}
 		return run(ctx, a.db, `DELETE FROM outbox WHERE id = $1`, id)
 	}
+}
+
+// take makes an assignment to a row of the outbox that is due, and returns that row.
+func (a *app) take(ctx context.Context, assignment string) (id int64, body string, err error) {
+	const isDue = ` WHERE sent_at IS NULL AND due <= now()`
+	if spoken == postgreSQL {
+		err = a.db.QueryRow(`UPDATE outbox SET `+assignment+isDue+` RETURNING id, body`).Scan(&id, &body)
+		return id, body, err
+	}
+	res, err := a.db.ExecContext(ctx, spoken.translate(`UPDATE outbox SET id = LAST_INSERT_ID(id), `+assignment+isDue+` LIMIT 1`))
+	if err != nil {
+		return 0, "", err
+	}
+	if id, _ = res.LastInsertId(); id == 0 {
+		return 0, "", sql.ErrNoRows
+	}
+	err = a.db.QueryRow(`SELECT body FROM outbox WHERE id = ?`, id).Scan(&body)
+	return id, body, err
 }
 
 func storeMessage(ctx context.Context, a *app, e event) error {

@@ -58,9 +58,9 @@ func TestBadServer(t *testing.T) {
 }
 
 // startHanging starts a test, and returns when its handler runs.
-func startHanging(t *testing.T, variable string) *exec.Cmd {
+func startHanging(t *testing.T, env ...string) *exec.Cmd {
 	t.Helper()
-	cmd := child{name: "waitsToBeKilled", dir: t.TempDir(), env: []string{variable}}.command()
+	cmd := child{name: "waitsToBeKilled", dir: t.TempDir(), env: env}.command()
 	output, err := cmd.StdoutPipe()
 	if err != nil {
 		t.Fatal(err)

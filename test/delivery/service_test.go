@@ -52,8 +52,9 @@ type (
 // newService returns a service that has the accounts and a further schema.
 func newService(schema string, handle handler) service {
 	return service{
+		Database: spoken.database(),
 		Setup: func(db *sql.DB, _ string) error {
-			_, err := db.Exec(accounts + schema)
+			_, err := db.Exec(spoken.translate(accounts + schema))
 			return err
 		},
 		Start: func(p *deliverytest.Process) (deliverytest.Handler[event], error) {
@@ -63,8 +64,10 @@ func newService(schema string, handle handler) service {
 	}
 }
 
-func newApp(p *deliverytest.Process) (*app, error) {
-	db, err := sql.Open("postgres", p.URL())
+func newApp(p *deliverytest.Process) (*app, error) { return openApp(p, p.URL()) }
+
+func openApp(p *deliverytest.Process, url string) (*app, error) {
+	db, err := sql.Open(spoken.pick("postgres", "mysql"), url)
 	if err == nil {
 		p.Cleanup(func() { db.Close() })
 	}
@@ -87,6 +90,7 @@ type execer interface {
 
 // changes runs a statement, and reports whether it has changed a row.
 func changes(ctx context.Context, db execer, query string, args ...any) (bool, error) {
+	query, args = spoken.bind(query, args)
 	res, err := db.ExecContext(ctx, query, args...)
 	if err != nil {
 		return false, err
@@ -96,8 +100,24 @@ func changes(ctx context.Context, db execer, query string, args ...any) (bool, e
 }
 
 func run(ctx context.Context, db execer, query string, args ...any) error {
+	query, args = spoken.bind(query, args)
 	_, err := db.ExecContext(ctx, query, args...)
 	return err
+}
+
+type rowQuerier interface {
+	QueryRow(string, ...any) *sql.Row
+}
+
+func queryRow(db rowQuerier, query string, args ...any) *sql.Row {
+	query, args = spoken.bind(query, args)
+	return db.QueryRow(query, args...)
+}
+
+// isInInbox reports whether a message has been recorded.
+func (a *app) isInInbox(e event) (is bool, err error) {
+	err = queryRow(a.db, `SELECT count(*) > 0 FROM inbox WHERE id = $1`, e.ID).Scan(&is)
+	return is, err
 }
 
 func (a *app) inTx(ctx context.Context, work func(*sql.Tx) error) error {

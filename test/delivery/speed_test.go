@@ -1,6 +1,9 @@
 package delivery
 
 import (
+	"context"
+	"database/sql"
+	"fmt"
 	"os"
 	"strings"
 	"testing"
@@ -34,4 +37,45 @@ func timedCases() (cases []testCase) {
 		cases = append(cases, program(client+" server none TICK=1s", "", ""), program(client+" server mark-first TICK=1s", "", receiptLost))
 	}
 	return cases
+}
+
+// BenchmarkDialect measures whole tests of a function, each with the start of its temporary server.
+func BenchmarkDialect(b *testing.B) {
+	for _, tables := range []int{10, 100} {
+		for _, d := range []dialect{postgreSQL, mySQL, mariaDB} {
+			b.Run(fmt.Sprintf("tables=%d/%s", tables, d.pick("PostgreSQL", string(d))), func(b *testing.B) {
+				env := []string{dialectVariable + "=" + string(d), "DELIVERYTEST_POSTGRES=", mysqlVariable + "="}
+				if d == mariaDB {
+					env = append(env, pathToMariaDB(b))
+				}
+				run := child{name: tenStatements(tables).name, dir: b.TempDir(), env: append(env, record)}
+				run.command("-test.run", "^TestChild$/^recorded$").Run() // the measured runs show if that has failed
+				run.env = env
+				for b.Loop() {
+					if out, err := run.command().CombinedOutput(); err != nil {
+						b.Fatalf("%v:\n%s", err, out)
+					}
+				}
+			})
+		}
+	}
+}
+
+// tenStatements sends two messages to a handler that makes ten statements for each, beside tables of 100 rows.
+func tenStatements(tables int) testCase {
+	var schema, rows strings.Builder
+	for i := range 99 {
+		fmt.Fprintf(&rows, ", (%d)", i+2)
+	}
+	for i := range tables {
+		fmt.Fprintf(&schema, "CREATE TABLE t%d (id int PRIMARY KEY, n int DEFAULT 0); INSERT INTO t%[1]d (id) VALUES (1)%s;", i, &rows)
+	}
+	return testCase{name: fmt.Sprintf("ten statements and %d tables", tables), test: messages(newService(schema.String(), func(ctx context.Context, a *app, e event) error {
+		return a.once(ctx, e.ID, func(tx *sql.Tx) (err error) {
+			for i := 0; i < 7 && err == nil; i++ {
+				err = run(ctx, tx, fmt.Sprintf(`UPDATE t%d SET n = n + 1 WHERE id = 1`, i))
+			}
+			return err
+		})
+	}), first, second)}
 }

@@ -41,30 +41,6 @@ func (a Account) Command(name string, args ...string) *exec.Cmd {
 	return cmd
 }
 
-// tie runs its arguments, and kills their group at the end of its input.
-const tie = `exec 3<&0; (read -r _ <&3; kill -9 0) & exec "$@" </dev/null`
-
-// Start runs a program that is killed when the test program ends, and adds its output to a file. The channel gets its end.
-func (a Account) Start(log, program string, args ...string) <-chan error {
-	ended := make(chan error, 1)
-	cmd := a.Command("/bin/sh", append([]string{"-c", tie, "deliverytest", program}, args...)...)
-	output, err := os.OpenFile(log, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
-	if err == nil {
-		defer output.Close()
-		cmd.Stdout, cmd.Stderr = output, output
-		_, err = cmd.StdinPipe() // Wait closes it
-	}
-	if err == nil {
-		err = cmd.Start()
-	}
-	if err != nil {
-		ended <- err
-	} else {
-		go func() { ended <- cmd.Wait() }()
-	}
-	return ended
-}
-
 // NewHome returns a directory that belongs to a, of a kind that [scratch.New] knows. When the test program
 // has ended, the shell command stop runs with program as $1 and the directory as $2, and that is then removed.
 func (a Account) NewHome(kind, stop, program string) (string, error) {
