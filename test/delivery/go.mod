@@ -19,15 +19,18 @@ require (
 	github.com/uptrace/bun v1.3.0
 	github.com/uptrace/bun/dialect/pgdialect v1.3.0
 	github.com/uptrace/bun/driver/pgdriver v1.3.0
+	gorm.io/driver/mysql v1.5.7
 	gorm.io/driver/postgres v1.6.3
 	gorm.io/gorm v1.31.2
 )
 
 require (
+	filippo.io/edwards25519 v1.2.0 // indirect
 	github.com/antithesishq/antithesis-sdk-go v0.7.2-default-no-op // indirect
 	github.com/davecgh/go-spew v1.1.1 // indirect
 	github.com/dgryski/go-rendezvous v0.0.0-20200823014737-9f7001d12a5f // indirect
 	github.com/eapache/go-resiliency v1.7.0 // indirect
+	github.com/go-sql-driver/mysql v1.11.0 // indirect
 	github.com/google/go-tpm v0.9.8 // indirect
 	github.com/hashicorp/errwrap v1.1.0 // indirect
 	github.com/hashicorp/go-multierror v1.1.1 // indirect
@@ -58,6 +61,7 @@ require (
 	github.com/cespare/xxhash/v2 v2.3.0 // indirect
 	github.com/confluentinc/confluent-kafka-go/v2 v2.11.1
 	github.com/deliverylint/deliverylint/deliverytest/kafkatest v0.0.0
+	github.com/deliverylint/deliverylint/deliverytest/mysqltest v0.0.0
 	github.com/deliverylint/deliverylint/deliverytest/natstest v0.0.0
 	github.com/deliverylint/deliverylint/deliverytest/rabbitmqtest v0.0.0
 	github.com/deliverylint/deliverylint/deliverytest/redistest v0.0.0
@@ -87,6 +91,8 @@ replace (
 )
 
 replace github.com/deliverylint/deliverylint/deliverytest/kafkatest => ../../deliverytest/kafkatest
+
+replace github.com/deliverylint/deliverylint/deliverytest/mysqltest => ../../deliverytest/mysqltest
 
 replace github.com/deliverylint/deliverylint/deliverytest/natstest => ../../deliverytest/natstest
 
