@@ -33,7 +33,6 @@ type traits struct {
 type template struct {
 	stores map[*step.Product]step.Store
 	rows   map[string][]string
-	seed   result.Seed
 	traits
 }
 
@@ -55,7 +54,7 @@ func (t *Test) newTemplate() (*template, error) {
 	}
 	r.stopAll()
 	rows, err := r.rows()
-	made := &template{r.stores(), rows, result.NewSeed(rows), traits{fixedPort: r.fixedPort}}
+	made := &template{r.stores(), rows, traits{fixedPort: r.fixedPort}}
 	if r.watch.Learner != nil {
 		made.habits = r.watch.Lasting()
 	}

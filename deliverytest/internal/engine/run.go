@@ -26,7 +26,6 @@ type run struct {
 	builder  *command.Builder
 	traffic  *traffic
 	seed     result.Seed
-	seedRows map[string][]string
 	masks    *result.Masks
 	ref      reference
 	outdated *atomic.Pointer[run]
@@ -118,7 +117,7 @@ func (t *Test) newRun(from *template) (*run, error) {
 	if from == nil {
 		return r, nil
 	}
-	r.seed, r.seedRows, r.ref, r.watch.IsUnacknowledged = from.seed, from.rows, t.reference, t.isUnacknowledged
+	r.seed, r.ref, r.watch.IsUnacknowledged = from.rows, t.reference, t.isUnacknowledged
 	_, r.relay.Steps = r.ref.Steps()
 	if t.habits != nil {
 		r.story.Usual = r.ref.output

@@ -78,7 +78,7 @@ func (r *run) hidden(err error) error {
 }
 
 func (r *run) mayBeSecret(text string) bool {
-	return len(text) >= result.ShortestSecret && !result.IsKnown(text, r.Messages, r.seedRows)
+	return len(text) >= result.ShortestSecret && !result.IsKnown(text, r.Messages, r.seed)
 }
 
 // learnSecrets is told those that a request may have. The caller holds r.mu.

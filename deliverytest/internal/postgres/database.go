@@ -7,8 +7,6 @@ import (
 	"sync"
 
 	"github.com/lib/pq"
-
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
 )
 
 // A database is one that the test has created. It is a [step.Store].
@@ -16,11 +14,9 @@ type database struct {
 	server *server
 	name   string
 	db     *sql.DB
-	// forCopies holds what Freeze has read.
-	forCopies struct {
-		routines routines
-		settings [][2]string
-	}
+	// origin is set for a copy, and frozen for a template. base is the last transaction before a copy was handed out.
+	origin, frozen *template
+	base           int64
 
 	mu sync.Mutex
 	// sessions holds the open ones of all proxies, and pids all that the server has started for them.
@@ -30,9 +26,13 @@ type database struct {
 	routines routines
 }
 
+func (s *server) newDatabase(name string, db *sql.DB) *database {
+	return &database{server: s, name: name, db: db, sessions: map[*session]bool{}, pids: map[int32]bool{}}
+}
+
 // create makes a copy of the named template, or an empty database.
 func (s *server) create(template string) (*database, error) {
-	d := &database{server: s, name: fmt.Sprintf("%s_%d", s.prefix, s.count.Add(1)), sessions: map[*session]bool{}, pids: map[int32]bool{}}
+	d := s.newDatabase(fmt.Sprintf("%s_%d", s.prefix, s.count.Add(1)), nil)
 	statement := "CREATE DATABASE " + d.name
 	if template != "" {
 		statement += " TEMPLATE " + template
@@ -49,22 +49,8 @@ func (s *server) create(template string) (*database, error) {
 	return d, nil
 }
 
-func (d *database) Copy() (step.Store, error) {
-	c, err := d.server.create(d.name)
-	if err != nil {
-		return nil, err
-	}
-	c.routines = d.forCopies.routines
-	for _, setting := range d.forCopies.settings {
-		if _, err := d.server.admin.Exec(setting[0] + c.name + setting[1]); err != nil {
-			return nil, errors.Join(fmt.Errorf("copying the settings of the database: %w", err), c.Close())
-		}
-	}
-	return c, nil
-}
-
-// Close drops d in the background. [server.close] waits for that, and returns any error.
-func (d *database) Close() error {
+// dropLater drops d in the background. [server.close] waits for that, and returns any error.
+func (d *database) dropLater() {
 	d.db.Close()
 	s := d.server
 	s.drops.Add(1)
@@ -76,7 +62,6 @@ func (d *database) Close() error {
 			s.dropErrors = append(s.dropErrors, fmt.Errorf("dropping %s: %w", d.name, err))
 		}
 	}()
-	return nil
 }
 
 // sequences selects the ascending sequences of the service.
@@ -85,17 +70,10 @@ const sequences = `
 	FROM pg_sequence JOIN pg_class c ON c.oid = seqrelid
 	WHERE seqincrement > 0 AND c.relpersistence <> 't' AND pg_has_role(c.relowner, 'USAGE')`
 
-// Freeze gives each sequence a range of its own, far from small numbers.
+// spreadSequences gives each a range of its own, far from small numbers.
 // A generated number then tells which column it came from.
-func (d *database) Freeze() (err error) {
-	defer d.db.Close() // a template must have no session
-	if d.forCopies.routines, err = readRoutines(d.db); err != nil {
-		return err
-	}
-	if d.forCopies.settings, err = readSettings(d.db); err != nil {
-		return err
-	}
-	_, err = d.db.Exec(`
+func (d *database) spreadSequences() error {
+	_, err := d.db.Exec(`
 		SELECT setval(seqrelid, least(greatest(last, next), greatest(last, seqmax - 1000))) FROM (
 			SELECT *, (coalesce(max(last) FILTER (WHERE last < 1e6) OVER (), 0) / 1000 + row_number() OVER (ORDER BY seqrelid)) * 1000 AS next
 			FROM (` + sequences + `) s) s`)

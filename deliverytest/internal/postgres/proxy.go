@@ -65,8 +65,13 @@ func (d *database) WhyStuck() string {
 	return ""
 }
 
+// clients returns the sessions that the server has in d, apart from the test's own.
+func (d *database) clients() ([]int32, error) {
+	return column[int32](d.db, `SELECT pid FROM pg_stat_activity WHERE datname = $1 AND backend_type = 'client backend' AND application_name <> $2`, d.name, d.server.prefix)
+}
+
 func (d *database) IsBypassed() (bool, error) {
-	pids, err := column[int32](d.db, `SELECT pid FROM pg_stat_activity WHERE datname = $1 AND backend_type = 'client backend' AND application_name <> $2`, d.name, d.server.prefix)
+	pids, err := d.clients()
 	if d.has(func(s *session) bool { return s.pid.Load() == 0 }) { // any of them may be that one
 		return false, err
 	}

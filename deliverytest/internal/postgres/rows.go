@@ -1,9 +1,12 @@
 package postgres
 
 import (
+	"context"
 	"database/sql"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 	"time"
 
@@ -22,50 +25,86 @@ const userTables = `
 const lockPatience = 30 * time.Second
 
 func (d *database) Rows() (map[string][]string, error) {
+	if tables := d.readChanges(); tables != nil {
+		return tables, nil
+	}
 	for began := time.Now(); ; {
-		tables, err := d.readRows()
+		tables, err := d.readAll()
 		if refusal := new(pq.Error); !errors.As(err, &refusal) || refusal.Code != "55P03" || time.Since(began) > lockPatience {
 			return tables, err
 		}
 	}
 }
 
-// readRows lifts any row-level security that is forced on the owner, in a transaction that it rolls back.
-// That locks tables, so it gives up before the server could find a deadlock, and fail the service for it.
-func (d *database) readRows() (map[string][]string, error) {
-	tx, err := d.db.Begin()
+// inSnapshot calls f in a transaction, which it rolls back unless f commits. That gives up
+// on a lock before the server could find a deadlock, and fail the service for it.
+func (d *database) inSnapshot(f func(*sql.Tx) error) error {
+	tx, err := d.db.BeginTx(context.Background(), &sql.TxOptions{Isolation: sql.LevelRepeatableRead})
 	if err != nil {
-		return nil, err
+		return err
 	}
 	defer tx.Rollback()
-	names, err := column[string](tx, "SELECT oid::regclass::text FROM ("+userTables+") t")
-	if err != nil || len(names) == 0 {
-		return nil, err
+	if _, err := tx.Exec("SET LOCAL lock_timeout = '100ms'; SET LOCAL row_security = off; SET LOCAL jit = off"); err != nil {
+		return err
 	}
-	lifts, err := column[string](tx, "SELECT format('ALTER TABLE %s NO FORCE ROW LEVEL SECURITY;', oid::regclass) FROM ("+userTables+") t WHERE row_security_active(oid)")
-	if err != nil {
-		return nil, err
+	return f(tx)
+}
+
+// readChanges reads only the tables that differ from those of the template. It returns nil
+// if the schema does too, or after any error, which such a change may have caused.
+func (d *database) readChanges() (tables map[string][]string) {
+	if d.origin == nil || d.origin.relations == nil {
+		return nil
 	}
-	tables, queries := map[string][]string{}, make([]string, len(names))
-	for i, name := range names {
-		queries[i] = fmt.Sprintf("SELECT %d, to_jsonb(t.*)::text FROM %s t", i, name)
-		names[i] = strings.ReplaceAll(name, `"`, "")
-		tables[names[i]] = nil
-	}
-	rows, err := tx.Query("SET LOCAL lock_timeout = '100ms'; SET LOCAL row_security = off;" + strings.Join(lifts, "") + strings.Join(queries, " UNION ALL "))
-	if err != nil {
-		return nil, err
-	}
-	defer rows.Close()
-	for rows.Next() {
-		var table int
-		var row string
-		if err := rows.Scan(&table, &row); err != nil {
-			return nil, err
+	d.inSnapshot(func(tx *sql.Tx) error {
+		changed, err := d.changed(tx)
+		if err != nil || slices.ContainsFunc(changed, func(r relation) bool { return r.isCatalog }) {
+			return err
 		}
-		tables[names[table]] = append(tables[names[table]], row)
+		if all := maps.Clone(d.origin.rows); readTables(tx, changed, all) == nil {
+			tables = all
+		}
+		return nil
+	})
+	return tables
+}
+
+// readAll lifts any row-level security that is forced on the owner, which locks those tables.
+func (d *database) readAll() (map[string][]string, error) {
+	tables := map[string][]string{}
+	return tables, d.inSnapshot(func(tx *sql.Tx) error {
+		var all []relation
+		err := eachRow(tx, "SELECT oid::regclass::text FROM ("+userTables+") t", func(rows *sql.Rows) error {
+			all = append(all, relation{})
+			return rows.Scan(&all[len(all)-1].name)
+		})
+		if err != nil {
+			return err
+		}
+		lifts, err := column[string](tx, "SELECT format('ALTER TABLE %s NO FORCE ROW LEVEL SECURITY;', oid::regclass) FROM ("+userTables+") t WHERE row_security_active(oid)")
+		if err == nil && lifts != nil {
+			_, err = tx.Exec(strings.Join(lifts, ""))
+		}
+		if err != nil {
+			return err
+		}
+		return readTables(tx, all, tables)
+	})
+}
+
+// readTables replaces the rows of the given tables in into.
+func readTables(tx *sql.Tx, tables []relation, into map[string][]string) error {
+	queries, sources := make([]string, len(tables)), make([]string, len(tables))
+	for i, r := range tables {
+		queries[i], sources[i] = fmt.Sprintf("SELECT %d, to_jsonb(t.*)::text FROM %s t;", i, r.name), r.source()
+		into[sources[i]] = nil
 	}
-	return tables, rows.Err()
+	return eachRow(tx, strings.Join(queries, ""), func(rows *sql.Rows) error {
+		table, row := 0, ""
+		err := rows.Scan(&table, &row)
+		into[sources[table]] = append(into[sources[table]], row)
+		return err
+	})
 }
 
 // A querier is a pool or a transaction.
@@ -73,19 +112,28 @@ type querier interface {
 	Query(query string, args ...any) (*sql.Rows, error)
 }
 
-// column runs a query that has one column.
-func column[T any](db querier, query string, args ...any) (values []T, err error) {
-	rows, err := db.Query(query, args...)
+// eachRow calls f for each row of each statement in queries.
+func eachRow(db querier, queries string, f func(*sql.Rows) error, args ...any) error {
+	rows, err := db.Query(queries, args...)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	defer rows.Close()
-	for rows.Next() {
-		var v T
-		if err := rows.Scan(&v); err != nil {
-			return nil, err
+	for hasMore := true; hasMore; hasMore = rows.NextResultSet() {
+		for rows.Next() {
+			if err := f(rows); err != nil {
+				return err
+			}
 		}
-		values = append(values, v)
 	}
-	return values, rows.Err()
+	return rows.Err()
+}
+
+// column runs a query that has one column.
+func column[T any](db querier, query string, args ...any) (values []T, err error) {
+	err = eachRow(db, query, func(rows *sql.Rows) error {
+		values = append(values, *new(T))
+		return rows.Scan(&values[len(values)-1])
+	}, args...)
+	return values, err
 }

@@ -39,35 +39,38 @@ type Entry struct {
 // A Result is the difference between the start of a run and a later moment. Its messages are in the order of their publishes.
 type Result []Entry
 
-// A Seed counts the rows that each table has at the start, by their JSON.
-type Seed map[string]map[string]int
-
-// NewSeed returns the seed that has the given rows.
-func NewSeed(tables map[string][]string) Seed {
-	seed := Seed{}
-	for table, rows := range tables {
-		seed[table] = map[string]int{}
-		for _, row := range rows {
-			seed[table][row]++
-		}
-	}
-	return seed
-}
+// A Seed holds the rows that each table has at the start, as JSON.
+type Seed map[string][]string
 
 // Changes returns what leads from s to the given rows. It decodes only those that differ.
 func (s Seed) Changes(tables map[string][]string) (changes Result) {
-	now := NewSeed(tables)
-	add := func(from, without Seed, isRemoved bool) {
-		for table, rows := range from {
-			for row, count := range rows {
-				for range count - without[table][row] {
-					changes = append(changes, Entry{Source: table, Row: rowForm{isTable: true, folds: true}.read("value", []byte(row)), IsRemoved: isRemoved})
-				}
+	compare := func(table string) {
+		// Most rows keep their order, and need not be counted.
+		counts, now := map[string]int{}, tables[table]
+		for _, row := range s[table] {
+			if len(now) > 0 && now[0] == row {
+				now = now[1:]
+			} else {
+				counts[row]--
+			}
+		}
+		for _, row := range now {
+			counts[row]++
+		}
+		for row, count := range counts {
+			for range max(count, -count) {
+				changes = append(changes, Entry{Source: table, Row: rowForm{isTable: true, folds: true}.read("value", []byte(row)), IsRemoved: count < 0})
 			}
 		}
 	}
-	add(now, s, false)
-	add(s, now, true)
+	for table := range tables {
+		compare(table)
+	}
+	for table := range s {
+		if _, exists := tables[table]; !exists {
+			compare(table)
+		}
+	}
 	return changes
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"maps"
 	"net"
+	"slices"
 	"sync"
 )
 
@@ -32,9 +33,33 @@ type served struct {
 // A Usage counts the connections of a link: all that it has served, the most at once, and those that came after Cut.
 type Usage struct{ Total, Peak, Late int }
 
+// recentPorts holds those of the latest links. The pool of an earlier run may still dial one, and must not reach a later run there.
+var recentPorts struct {
+	sync.Mutex
+	ring [2048]int
+	next int
+}
+
+// listenAnew listens on a free port that is not among those.
+func listenAnew() (net.Listener, error) {
+	recentPorts.Lock()
+	defer recentPorts.Unlock()
+	for {
+		listener, err := net.Listen("tcp", "127.0.0.1:0")
+		if err != nil {
+			return nil, err
+		}
+		if port := listener.Addr().(*net.TCPAddr).Port; !slices.Contains(recentPorts.ring[:], port) {
+			recentPorts.ring[recentPorts.next], recentPorts.next = port, (recentPorts.next+1)%len(recentPorts.ring)
+			return listener, nil
+		}
+		defer listener.Close() // until then, the system cannot offer it again
+	}
+}
+
 // Listen starts a link to server.
 func Listen(server Server, gate Gate) (*Link, error) {
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	listener, err := listenAnew()
 	if err != nil {
 		return nil, err
 	}

@@ -1,0 +1,85 @@
+package postgres
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"testing"
+)
+
+// A used copy must read as it is, and the next one must be just like a new one, whether or not it is the same database.
+func TestRefill(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it needs a server")
+	}
+	const schema = `
+		CREATE TABLE orders (id int GENERATED ALWAYS AS IDENTITY PRIMARY KEY, t text, cents float8, twice float8 GENERATED ALWAYS AS (2 * cents) STORED);
+		CREATE TABLE "Lines" (id serial, of_order int REFERENCES orders ON DELETE CASCADE DEFERRABLE INITIALLY DEFERRED, tags text[], data bytea);
+		CREATE TABLE audit (at timestamptz DEFAULT now());
+		CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN INSERT INTO audit DEFAULT VALUES; RETURN NEW; END $$;
+		CREATE TRIGGER note AFTER INSERT ON orders FOR EACH ROW EXECUTE FUNCTION note();
+		CREATE TABLE events (n int) PARTITION BY LIST (n); CREATE TABLE events_rest PARTITION OF events DEFAULT;
+		CREATE SEQUENCE down INCREMENT -1;
+		CREATE TABLE sized AS SELECT 1 AS n; ANALYZE sized;
+		INSERT INTO orders (t, cents) VALUES (E'it''s \\ "a", (b)', 0.1), (NULL, NULL), ('', 3); UPDATE orders SET cents = 1e-7 WHERE id = 1;
+		INSERT INTO "Lines" (of_order, tags, data) VALUES (1, '{a,NULL}', '\x00ff'), (2, NULL, NULL); INSERT INTO events VALUES (1)`
+	const probe = `INSERT INTO orders (t) VALUES ('probe'); INSERT INTO "Lines" DEFAULT VALUES; UPDATE audit SET at = NULL; INSERT INTO events SELECT nextval('down')`
+	product := New()
+	opened, err := product.Open()
+	if err != nil {
+		t.Fatal(err)
+	}
+	template := opened.(*database)
+	defer func() {
+		if err := errors.Join(template.Close(), product.Close()); err != nil {
+			t.Error(err)
+		}
+	}()
+	if _, err := template.db.Exec(schema); err != nil {
+		t.Fatal(err)
+	}
+	if err := template.Freeze(); err != nil {
+		t.Fatal(err)
+	}
+	// use runs statements on a copy, and returns its name and its rows.
+	use := func(statements string) (string, map[string][]string) {
+		t.Helper()
+		store, err := template.Copy()
+		if err != nil {
+			t.Fatal(err)
+		}
+		c := store.(*database)
+		defer c.Close()
+		_, failure := c.db.Exec(statements)
+		rows, err := c.Rows()
+		all, other := c.readAll()
+		if err := errors.Join(failure, err, other); err != nil || !maps.EqualFunc(rows, all, slices.Equal) {
+			t.Fatalf("%s: got %v, %v, want %v", statements, rows, err, all)
+		}
+		return c.name, rows
+	}
+	_, want := use(probe)
+	for statements, isRefilled := range map[string]bool{
+		"SELECT FROM orders":                      true,
+		"INSERT INTO orders (t) VALUES ('x')":     true,
+		"DELETE FROM orders WHERE id = 2":         true,
+		"UPDATE orders SET t = t WHERE id = 2":    true,
+		"INSERT INTO events_rest VALUES (2)":      true,
+		"CREATE TABLE IF NOT EXISTS audit ()":     true,
+		"SELECT nextval('orders_id_seq')":         true,
+		"SELECT nextval('down')":                  false,
+		"UPDATE sized SET n = 2":                  false,
+		"TRUNCATE audit":                          false,
+		"ALTER TABLE orders ADD n int DEFAULT 1":  false,
+		"ALTER TABLE orders DISABLE TRIGGER note": false,
+		"DROP TABLE audit":                        false,
+		"CREATE UNIQUE INDEX ON orders (t)":       false,
+		"DO $$ BEGIN EXECUTE format('ALTER DATABASE %I SET work_mem = 99', current_database()); END $$": false,
+	} {
+		used, _ := use(statements)
+		if next, got := use(probe); (next == used) != isRefilled || fmt.Sprint(got) != fmt.Sprint(want) {
+			t.Errorf("after %s in %s, got %s with\n%v\nwant\n%v", statements, used, next, got, want)
+		}
+	}
+}
