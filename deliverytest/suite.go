@@ -39,6 +39,7 @@ func (s Service[M]) test(t *testing.T, q plan.Question, messages []M) {
 	sources := source.NewIndex(packageDir)
 	spec := s.spec(q, messages, database, sources)
 	spec.IsPartial, spec.MustPublish = selectsSubtests(t), hasRecordedMessages(file, spec.Ignores)
+	spec.OnPlan = func(trials int) { t.Logf("the test has %d disturbed runs", trials) }
 	test := engine.New(spec)
 	defer func() {
 		t.Helper()
@@ -87,6 +88,8 @@ func (s Service[M]) validate(q plan.Question, messages int) error {
 		return fmt.Errorf("%s needs something to send", q)
 	case messages == 1 && (q == plan.AnyOrder || q == plan.Late):
 		return fmt.Errorf("%s needs at least two messages", q)
+	case messages > 100:
+		return fmt.Errorf("%s takes at most 100 messages, since each gets runs of its own. Two for each handler are mostly enough", q)
 	case messages > 4 && q == plan.AnyOrder:
 		return errors.New("AnyOrder tries each order, and so takes at most four messages")
 	}

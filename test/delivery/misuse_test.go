@@ -4,6 +4,7 @@ import (
 	"context"
 	"database/sql"
 	"errors"
+	"fmt"
 	"net"
 	"net/url"
 	"os"
@@ -36,6 +37,14 @@ func misuseCases() []testCase {
 	var seen sync.Map
 	return []testCase{
 		{name: "noMessages", fails: "Messages needs something to send", test: func(t *testing.T) { newService("", credit).Messages(t) }},
+		{name: "manyMessages", fails: "takes at most 100 messages", test: messages(newService("", credit), make([]event, 101)...)},
+		{name: "manyRuns", fails: `need \d+ disturbed runs, and a test may have 3000`, test: func(t *testing.T) {
+			var events []event
+			for i := range 80 {
+				events = append(events, event{Account: "ann", Status: fmt.Sprint(i), Version: i + 1})
+			}
+			newService("", setStatus).Late(t, events...)
+		}},
 		{name: "noStart", fails: "has no Start", test: messages(service{})},
 		{name: "oneMessageInAnyOrder", fails: "at least two", test: func(t *testing.T) { newService("", credit).AnyOrder(t, first) }},
 		{name: "badPattern", fails: `the pattern "\[" is not valid`, test: messages(service{Ignore: []string{"["}})},

@@ -3,7 +3,9 @@ package delivery
 import (
 	"context"
 	"database/sql"
+	"database/sql/driver"
 	"errors"
+	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -31,6 +33,16 @@ func lateAnswerCases() []testCase {
 			err := credit(ctx, a, e)
 			if err != nil && isFlawed {
 				run(ctx, a.db, `DELETE FROM inbox WHERE id = $1`, e.ID)
+			}
+			return err
+		})
+	}
+	// classifying acknowledges after each error that it does not know to be transient.
+	classifying := func(knowsEOF bool) service {
+		return newService("", func(ctx context.Context, a *app, e event) error {
+			err := credit(ctx, a, e)
+			if isEOF := errors.Is(err, driver.ErrBadConn) || errors.Is(err, io.ErrUnexpectedEOF); isEOF && !knowsEOF {
+				return nil
 			}
 			return err
 		})
@@ -98,6 +110,8 @@ func lateAnswerCases() []testCase {
 	return []testCase{
 		{name: "keepsClaim", only: late, test: messages(releasing(false))},
 		{name: "releasesClaim", only: late, fails: `if COMMIT takes effect, but its caller gets an error, accounts.cents is 200.*Accept\("late answer: accounts.cents too high"`, test: messages(releasing(true))},
+		{name: "knowsTransientErrors", only: "message_1/^outage", test: messages(classifying(true))},
+		{name: "missesEOF", only: "message_1/^outage", fails: "from INSERT inbox on, accounts.cents is 0", test: messages(classifying(false))},
 		{name: "singleConnection", fails: "message 1 is never acknowledged", test: messages(single)},
 		{name: "retriesWithKey", test: requests(retrying(true))},
 		{name: "retriesWithoutKey", fails: `bank charge takes effect.*is 200, but should be 100`, test: requests(retrying(false))},

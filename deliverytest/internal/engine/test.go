@@ -5,6 +5,7 @@
 package engine
 
 import (
+	"fmt"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -33,6 +34,8 @@ type Spec struct {
 	Password string
 	// OnBuild is told the binary of each program, and the directory of its module if it was built.
 	OnBuild func(binary, root string)
+	// OnPlan is told the number of trials before the first is played.
+	OnPlan func(trials int)
 	// IsWord is that of [step.Host].
 	IsWord func(text string) bool
 	// MustPublish is set if an earlier execution of the test has published something.
@@ -89,6 +92,9 @@ func (t *Test) Explore() (trials []*plan.Trial, notes []string, err error) {
 	return t.begin(t.makeFunctionReference)
 }
 
+// maxTrials is a limit at which a test takes minutes, since each run delivers the earlier messages again.
+const maxTrials = 3000
+
 // begin makes a reference with the given function, and starts to play its trials.
 func (t *Test) begin(makeReference func() error) (trials []*plan.Trial, notes []string, err error) {
 	t.masks, t.reference = result.NewMasks(t.template.rows, strings.Join(t.Messages, "\n")), reference{}
@@ -97,6 +103,10 @@ func (t *Test) begin(makeReference func() error) (trials []*plan.Trial, notes []
 	}
 	t.FixedPort = t.fixedPort
 	trials, notes = plan.Trials(t.Question, &t.Reference)
+	if len(trials) > maxTrials {
+		return nil, nil, fmt.Errorf("these messages need %d disturbed runs, and a test may have %d. Divide them among several tests; two for each handler are mostly enough", len(trials), maxTrials)
+	}
+	t.OnPlan(len(trials))
 	t.playAhead(trials)
 	return trials, append(notes, t.unfed), nil
 }

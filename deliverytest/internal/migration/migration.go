@@ -106,9 +106,15 @@ func up(data []byte) (statements []string, err error) {
 	if !utf8.Valid(data) || bytes.IndexByte(data, 0) >= 0 {
 		return nil, errors.New("is not saved as UTF-8")
 	}
-	var current string
+	current, delimiter := "", ";"
 	isUp, isInBlock, hasTransaction := true, false, true
 	for _, line := range strings.SplitAfter(strings.TrimPrefix(string(data), "\ufeff"), "\n") {
+		if m := setsDelimiter.FindStringSubmatch(line); m != nil {
+			delimiter = m[1]
+			continue
+		} else if rest, ok := strings.CutSuffix(strings.TrimRight(line, " \t\r\n"), delimiter); ok && delimiter != ";" {
+			line = rest + ";\n"
+		}
 		m := marker.FindStringSubmatch(line)
 		if m == nil {
 			if isUp {
@@ -139,6 +145,8 @@ func up(data []byte) (statements []string, err error) {
 }
 
 var (
+	// setsDelimiter matches a command of the program mysql. Its server needs none to find the end of a routine.
+	setsDelimiter = regexp.MustCompile(`(?i)^DELIMITER +([^\s\w']+)\s*$`)
 	endsStatement = regexp.MustCompile(`^(?:[^-]|-[^-])*;\s*(?:--.*)?\s*$`)
 	noTransaction = regexp.MustCompile(`no ?transaction|transaction:false`)
 	isEmpty       = regexp.MustCompile(`^(?:\s|--.*)*$`)

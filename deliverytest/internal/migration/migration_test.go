@@ -24,6 +24,7 @@ func TestRead(t *testing.T) {
 		{"no transaction", []string{"1_a.sql", "-- +goose NO TRANSACTION\n-- +goose Up\nA -- a;\n; -- b\n-- +goose StatementBegin\nB1;\nB2;\n-- +goose StatementEnd\nC;\n-- +goose Down\nX;"}, "A -- a; ; -- b|B1; B2;|C;"},
 		{"dbmate", []string{"1_a.sql", "-- migrate:up transaction:false\nA;\nB;\n-- migrate:down\nX;"}, "A;|B;"},
 		{"tern", []string{"1_a.sql", "A;\n---- create above / drop below ----\nX;"}, "A;"},
+		{"MySQL's client", []string{"a.sql", "DELIMITER $$\nA BEGIN B;\nEND$$\r\nDELIMITER ;\nC;"}, "A BEGIN B; END; C;"},
 		{"code", []string{"1_a.sql", "A", "2_b.go", ""}, "2_b.go is written in Go, so Setup must call the service's own code for its migrations"},
 		{"variables", []string{"1_a.sql", "-- +goose ENVSUB ON\n"}, "1_a.sql takes values from the environment, so Setup must call goose itself"},
 		{"UTF-16", []string{"1_a.sql", "\xff\xfeA\x00"}, "1_a.sql is not saved as UTF-8"},

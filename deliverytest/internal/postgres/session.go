@@ -29,7 +29,7 @@ import (
 // the transaction. Closing the connection would not do, since database/sql then tries another.
 // One that is to be held before its commit is put into a transaction that the client does not see.
 // For an answer that is to be lost, and at the start of an outage, the connection is reset. Unlike its orderly end,
-// that makes no driver repeat the statement by itself.
+// that makes no driver repeat the statement by itself. None does so in a transaction, so there an outage closes it, as a server's crash does.
 
 // A session is the connection of one client.
 type session struct {
@@ -246,7 +246,9 @@ func (s *session) send(request []byte, sql string) error {
 	case verdict == step.Cut:
 		return net.ErrClosed
 	case verdict == step.Down:
-		after(step.Answer{HasFailed: true})
+		if after(step.Answer{HasFailed: true}); !isAlone {
+			s.socket.Close()
+		}
 		s.proxy.has(func(other *session) bool {
 			if other == s || other.proxy == s.proxy && other.holdsState.Load() {
 				other.reset()
