@@ -60,7 +60,7 @@ var _ step.Diagnoser = (*database)(nil)
 
 func (d *database) WhyStuck() string {
 	if d.has(func(s *session) bool { return !s.hasSpoken.Load() }) {
-		return "A client waits for the server to speak first, as those of MySQL do, but only PostgreSQL is supported"
+		return "A client waits for the server to speak first, as those of MySQL do. For that, set Database to mysqltest.Database"
 	}
 	return ""
 }
