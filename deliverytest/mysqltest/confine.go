@@ -71,13 +71,13 @@ func (d *database) confineStatement(p part) error {
 	case isDefinition && object.is("DATABASE", "SCHEMA"):
 		return d.confineDatabase(p, p[slices.Index(p, object)+1:])
 	case isDefinition && object.is("USER", "ROLE"), verb == "GRANT", verb == "REVOKE",
-		verb == "FLUSH" && object.is("PRIVILEGES"), verb == "SET" && object.is("PASSWORD", "ROLE", "DEFAULT"):
+		verb == "FLUSH" && object.is("PRIVILEGES"), verb == "SET" && (object.is("PASSWORD", "DEFAULT") || object.is("ROLE") && !p.at(2).is("=", ":")):
 		p.disable() // the proxy logs in for any user
 	case isDefinition && object.is("TABLESPACE", "UNDO", "LOGFILE", "SERVER", "INSTANCE", "RESOURCE", "SPATIAL") && !p.has("INDEX"),
 		(verb == "START" || verb == "STOP") && !object.is("TRANSACTION"), verb == "LOCK" && object.is("INSTANCE"),
 		slices.Contains([]string{"FLUSH", "RESET", "PURGE", "CHANGE", "INSTALL", "UNINSTALL", "SHUTDOWN", "RESTART", "CLONE", "XA"}, verb) && !object.is(":"):
 		return notAllowed(strings.TrimSpace(verb + " " + strings.ToUpper(object.name())))
-	case verb == "SET" && p.has("GLOBAL", "PERSIST", "PERSIST_ONLY"), verb == "SET" && setsGlobal(p):
+	case verb == "SET" && setsGlobal(p):
 		return notAllowed("SET GLOBAL")
 	case verb == "KILL":
 		id, _ := strconv.ParseUint(p[len(p)-1].text, 10, 32)
@@ -90,10 +90,12 @@ func (d *database) confineStatement(p part) error {
 	return nil
 }
 
-// setsGlobal reports whether p assigns to a variable such as @@global.time_zone.
+// setsGlobal reports whether p assigns to a variable of the whole server.
 func setsGlobal(p part) bool {
 	for i, t := range p {
-		if t.is("@@global", "@@persist", "@@persist_only") && p.at(i-1).is("SET", ",") && p.at(i+3).is("=", ":") {
+		isScope := t.is("GLOBAL", "PERSIST", "PERSIST_ONLY") && p.at(i+1).name() != "" && !p.at(i+1).is("FROM")
+		isQualified := t.is("@@global", "@@persist", "@@persist_only") && p.at(i+3).is("=", ":", ".")
+		if p.at(i-1).is("SET", ",") && (isScope || isQualified) {
 			return true
 		}
 	}
@@ -191,7 +193,7 @@ func (p part) qualifiers(own string) (indexes []int) {
 			open = append(open, clause{isFunction: before.is("EXTRACT", "TRIM", "SUBSTRING", "SUBSTR", "MID")})
 		case t.is(")") && len(open) > 1:
 			open = open[:len(open)-1]
-		case t.is("FROM", "JOIN", "UPDATE", "TABLE", "TABLES"):
+		case t.is("FROM", "JOIN", "UPDATE", "TABLE"), t.is("TABLES") && before.is("LOCK", "DROP"):
 			c.listsTables = !c.isFunction && !before.is("KEY", "FOR")
 		case t.is("SELECT", "SET", "WHERE", "GROUP", "HAVING", "WINDOW", "ORDER", "LIMIT", "FOR", "INTO", "RETURNING"):
 			c.listsTables = false

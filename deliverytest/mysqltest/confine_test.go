@@ -43,6 +43,8 @@ func TestUnchanged(t *testing.T) {
 		"SELECT count(*) FROM information_schema.tables t, mysql.time_zone WHERE t.table_schema = DATABASE()",
 		"SET @old = @@global.time_zone, SESSION sql_mode = ''",
 		"UPDATE settings SET global = 1",
+		"SELECT tables, r.id FROM restaurants r",
+		"CREATE PROCEDURE p(role text, global int) BEGIN DO 0; SET role = 'a'; SET global = 1; END",
 	} {
 		if got, err := confined(sql); got != sql || err != nil {
 			t.Errorf("%q becomes %q: %v", sql, got, err)

@@ -148,7 +148,8 @@ func gormOnMySQL(p *deliverytest.Process, isRight bool) (deliverytest.Handler[ev
 		return nil, err
 	}
 	p.Cleanup(func() { pool.Close() })
-	db, err := gorm.Open(mysql.New(mysql.Config{Conn: pool}), &gorm.Config{Logger: logger.Discard, PrepareStmt: true})
+	// With RETURNING, which GORM uses on MariaDB, it counts a duplicate as a row.
+	db, err := gorm.Open(mysql.New(mysql.Config{Conn: pool, DisableWithReturning: true}), &gorm.Config{Logger: logger.Discard, PrepareStmt: true})
 	return func(ctx context.Context, e event) error {
 		return db.WithContext(ctx).Transaction(func(tx *gorm.DB) error {
 			if res := tx.Clauses(clause.OnConflict{DoNothing: true}).Create(&receipt{Message: e.ID}); res.Error != nil || isRight && res.RowsAffected == 0 {

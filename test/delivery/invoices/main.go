@@ -58,8 +58,8 @@ func main() {
 
 func store(db *gorm.DB, number string) error {
 	return db.Transaction(func(tx *gorm.DB) error {
-		if res := tx.Clauses(clause.OnConflict{DoNothing: true}).Create(&invoice{Number: number}); res.RowsAffected == 0 {
-			return res.Error
+		if err := tx.Create(&invoice{Number: number}).Error; err != nil {
+			return err
 		}
 		return tx.Create(&outboxEvent{Number: number}).Error
 	})
