@@ -215,7 +215,7 @@ func (p planner) faults() (trials []*Trial) {
 
 // faultsAt returns the trials for the steps of the handler or the relay. In a program, they get one outage of each server.
 func (p planner) faultsAt(i int, steps []step.Step, isRelay bool) (trials []*Trial) {
-	hasOutage := map[string]bool{}
+	hasOutage, hasLostTx := map[string]bool{}, false
 	for _, s := range steps {
 		byKind := map[*fault.Kind]*Trial{}
 		for _, kind := range fault.Table {
@@ -227,6 +227,8 @@ func (p planner) faultsAt(i int, steps []step.Step, isRelay bool) (trials []*Tri
 				continue // the next round of a function repeats it, as after a crash at the next step
 			case kind.Then == fault.KeepFailing && p.IsProgram:
 				t.IsLong, hasOutage[s.Server] = true, true
+			case kind.Then == fault.KeepFailing && s.Kind == step.Write && !s.CommitsItself && !hasLostTx: // its error is another than that of a failure
+				hasLostTx = true
 			case kind.Then == fault.KeepFailing:
 				t.Shorter = byKind[fault.Failure]
 			}
