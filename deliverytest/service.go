@@ -65,6 +65,15 @@ type Service[M any] struct {
 	// after the fault, as an operator would, and must then be handled.
 	DeadLetters []string
 
+	// StopAt limits the test of a program to one flow. It lists the topics at which
+	// that ends, each as "publish:" and a pattern, such as "publish:tasks.*".
+	// A publish to one has all its faults and is part of the result, but the
+	// program's own consumers never get it, and no run waits for them. So the
+	// test says nothing about those consumers. The messages of a Sender still arrive.
+	//
+	// Each pattern must match a publish of the undisturbed run to Kafka, NATS or RabbitMQ.
+	StopAt []string
+
 	// Timeout limits each call of a function under test, by default to 30 seconds.
 	// For a program it limits the time without progress, by default to 20 seconds,
 	// and a wrong result is final after a quarter of it.

@@ -68,9 +68,14 @@ func (s Service[M]) test(t *testing.T, q plan.Question, messages []M) {
 }
 
 func (s Service[M]) validate(q plan.Question, messages int) error {
-	for _, pattern := range slices.Concat(s.Ignore, s.DeadLetters) {
+	for _, pattern := range slices.Concat(s.Ignore, s.DeadLetters, s.StopAt) {
 		if _, err := path.Match(pattern, ""); err != nil {
 			return fmt.Errorf("the pattern %q is not valid", pattern)
+		}
+	}
+	for _, pattern := range s.StopAt {
+		if !strings.HasPrefix(pattern, result.Topic) {
+			return fmt.Errorf("the pattern %q in StopAt must name a topic, as in %q", pattern, result.Topic+pattern)
 		}
 	}
 	for _, a := range s.accepted {
@@ -96,7 +101,7 @@ func (s Service[M]) validate(q plan.Question, messages int) error {
 // spec hides the type of the messages from the engine.
 func (s Service[M]) spec(q plan.Question, messages []M, database *step.Database, sources *source.Index) *engine.Spec {
 	spec := &engine.Spec{
-		Question: q, Ignore: s.Ignore, DeadLetters: s.DeadLetters, Timeout: s.Timeout, Attempts: s.Attempts,
+		Question: q, Ignore: s.Ignore, DeadLetters: s.DeadLetters, StopAt: s.StopAt, Timeout: s.Timeout, Attempts: s.Attempts,
 		Database: &database.Product, Password: database.Password, OnBuild: sources.AddProgram, IsWord: sources.IsWord,
 	}
 	for _, m := range messages {

@@ -19,6 +19,8 @@ type publish struct {
 	step.Message
 	after   step.After
 	outcome step.Outcome
+	// isStopped reports whether its topic is in StopAt.
+	isStopped bool
 }
 
 func (c *client) produce(x *exchange, request *kmsg.ProduceRequest) ([]byte, error) {
@@ -38,7 +40,7 @@ func (c *client) produce(x *exchange, request *kmsg.ProduceRequest) ([]byte, err
 		if acks == 0 { // the test needs to know when it is stored
 			request.Acks = 1
 		}
-		answer, err = edit(x, func(r *kmsg.ProduceResponse) { c.noteStored(r, publishes) })
+		answer, err = c.store(x, request, publishes)
 	}
 	for _, p := range publishes {
 		if p.after != nil && p.after(step.Answer{Outcome: p.outcome}) != step.Pass {
@@ -59,6 +61,19 @@ func (c *client) produce(x *exchange, request *kmsg.ProduceRequest) ([]byte, err
 	return answer, err
 }
 
+// store passes a request to kfake, and returns the answer.
+func (c *client) store(x *exchange, request *kmsg.ProduceRequest, publishes []*publish) ([]byte, error) {
+	restore, err := c.divert(request, publishes)
+	if err != nil {
+		c.gate.Refuse(err.Error())
+		return nil, err
+	}
+	return edit(x, func(r *kmsg.ProduceResponse) {
+		restore(r)
+		c.noteStored(r, publishes)
+	})
+}
+
 func (c *client) decode(request *kmsg.ProduceRequest) (publishes []*publish, err error) {
 	for _, t := range request.Topics {
 		c.mu.Lock()
@@ -76,7 +91,7 @@ func (c *client) decode(request *kmsg.ProduceRequest) (publishes []*publish, err
 					headers = append(headers, step.Header{Name: h.Key, Value: string(h.Value)})
 				}
 				m := step.Message{Topic: topic, Key: string(record.Key), Body: record.Value}.WithHeaders(headers)
-				publishes = append(publishes, &publish{Message: m})
+				publishes = append(publishes, &publish{Message: m, isStopped: step.Stops(c.gate, topic)})
 			}
 		}
 	}
@@ -99,8 +114,9 @@ func (c *client) noteStored(response *kmsg.ProduceResponse, publishes []*publish
 				if at := (position{topic, offset}); !c.isStored[at] {
 					p.outcome, c.isStored[at] = step.Stored, true
 				}
-				offset++
-				c.ends[topic] = max(c.ends[topic], offset)
+				if offset++; !p.isStopped {
+					c.ends[topic] = max(c.ends[topic], offset)
+				}
 			}
 		}
 	}

@@ -207,6 +207,7 @@ func (c *client) metadata(x *exchange, request *kmsg.MetadataRequest) ([]byte, e
 		for i := range r.Brokers {
 			r.Brokers[i].Host, r.Brokers[i].Port = c.addr.IP.String(), int32(c.addr.Port)
 		}
+		r.Topics = slices.DeleteFunc(r.Topics, isTwin) // a consumer may select its topics by a pattern
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		for _, t := range r.Topics {

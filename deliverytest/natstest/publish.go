@@ -69,6 +69,15 @@ func (x *connection) publish(o operation) error {
 		risk = step.Transient
 	}
 	m, success := o.message(), step.Stored
+	isStopped := bucketOf(subject) == "" && step.Stops(x.gate, subject)
+	if isStopped && stream != nil {
+		if err := x.checkStoppable(o); err != nil {
+			return err
+		}
+	}
+	x.mu.Lock()
+	x.heard[subject] = x.heard[subject] || x.listensTo(subject)
+	x.mu.Unlock()
 	if bucketOf(subject) != "" {
 		x.compareBucket(m.Topic)
 		success = step.Dropped
@@ -86,7 +95,7 @@ func (x *connection) publish(o operation) error {
 	verdict, after := x.gate.Before(publishing)
 	switch {
 	case verdict == step.Pass && reply == "":
-		if err = x.forward(o); after(step.Answer{Outcome: success}) == step.Cut {
+		if err = x.pass(o, stream, isStopped); after(step.Answer{Outcome: success}) == step.Cut {
 			return net.ErrClosed
 		}
 		return err
@@ -99,7 +108,7 @@ func (x *connection) publish(o operation) error {
 			return after(a)
 		}
 		x.awaitedMu.Unlock()
-		return x.forward(o)
+		return x.pass(o, stream, isStopped)
 	}
 	after(step.Answer{})
 	switch {

@@ -39,12 +39,13 @@ type server struct {
 	receipts map[string]string
 	// windows holds how long a stream remembers each ID that it was sent, or 0 if that time counts as over.
 	windows map[streamID]time.Duration
+	flow
 }
 
 func open() (_ step.Server, err error) {
 	s := &server{
 		fed: map[string]uint64{}, published: map[string]bool{}, inboxes: map[string]bool{}, replicated: map[string]bool{},
-		sent: map[content]bool{}, receipts: map[string]string{}, windows: map[streamID]time.Duration{},
+		sent: map[content]bool{}, receipts: map[string]string{}, windows: map[streamID]time.Duration{}, flow: newFlow(),
 	}
 	if s.dir, err = scratch.New(os.TempDir(), "nats"); err != nil {
 		return nil, err

@@ -12,7 +12,7 @@ import (
 // Whatever the client has asked for, each is mandatory and confirmed, so that the test learns
 // its outcome. The client gets only the answers that it wants. If the broker returns a message,
 // the test stands in for the queue of a service that is not running, and keeps the return to itself.
-// A publish that meets a fault goes to the anchor, and so to no queue.
+// A publish that meets a fault, or is stopped, goes to the anchor, and so to no queue.
 
 // confirms is the part of a channel that concerns publishes.
 type confirms struct {
@@ -30,6 +30,8 @@ type publish struct {
 	route
 	verdict                 step.Verdict
 	isMandatory, isReturned bool
+	// wouldBeTaken reports whether it is stopped, and a queue would otherwise take it.
+	wouldBeTaken bool
 	// tag is the number by which the client knows it, or 0 if that wants no confirmation. answer is the broker's, once it has come.
 	tag      uint64
 	answer   method
@@ -58,11 +60,12 @@ func (x *connection) publish(r request) error {
 	if q := x.queues[h.replyTo]; q != nil {
 		q.isForReplies = true
 	}
-	x.hasExpiring = x.hasExpiring || h.expiration != ""
+	x.hasExpiring, x.published[p.route] = x.hasExpiring || h.expiration != "", true
 	x.mu.Unlock()
 
 	var after step.After
 	m := step.Message{Topic: topicOf(p.exchange, p.key), ID: h.messageID, Body: body}.WithHeaders(h.readable())
+	isStopped := step.Stops(x.gate, m.Topic)
 	p.verdict, after = x.gate.Before(step.Publishing(m, risk))
 	p.finish = sync.OnceValue(func() step.Verdict {
 		x.mu.Lock()
@@ -76,6 +79,12 @@ func (x *connection) publish(r request) error {
 		return net.ErrClosed
 	case step.Fail, step.Lose, step.Misroute:
 		exchange = x.prefix + anchor
+	case step.Pass:
+		x.mu.Lock()
+		if isStopped && x.hasExchange(p.exchange) {
+			exchange, p.wouldBeTaken = x.prefix+anchor, len(x.destinations(p.route)) > 0
+		}
+		x.mu.Unlock()
 	}
 	frames := append([]frame{call(basicPublish).short(0).shortString(exchange).shortString(p.key).octet(mandatory).on(r.channel)}, content...)
 	x.mu.Lock()
@@ -160,7 +169,7 @@ func (p *publish) outcome() step.Outcome {
 	switch {
 	case p.verdict != step.Pass, p.answer != basicAck:
 		return step.Dropped
-	case p.isReturned:
+	case p.isReturned && !p.wouldBeTaken:
 		return step.Forwarded
 	}
 	return step.Stored

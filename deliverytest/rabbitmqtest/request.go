@@ -167,14 +167,17 @@ func (x *connection) thenBind(r request, bits byte, declaration, binding fields)
 func (x *connection) declareExchange(r request) []frame {
 	const autoDelete = 4
 	reserved, given, kind, bits := r.bytes(2), r.shortString(), r.shortString(), r.octet()
-	name := x.exchangeFor(r, given)
+	name, args := x.exchangeFor(r, given), r.table()
 	if bits&passive == 0 {
 		x.mu.Lock()
 		x.kinds[given] = kind
+		if alternate := args.get(alternateExchange); alternate != nil {
+			x.alternates[given] = string(alternate)
+		}
 		x.mu.Unlock()
 	}
 	return x.thenBind(r, bits,
-		call(exchangeDeclare).raw(reserved).shortString(name).shortString(kind).octet(bits|autoDelete).table(x.fence(r, r.table(), alternateExchange)),
+		call(exchangeDeclare).raw(reserved).shortString(name).shortString(kind).octet(bits|autoDelete).table(x.fence(r, args, alternateExchange)),
 		call(exchangeBind).short(0).shortString(x.prefix+anchor).shortString(name).shortString(""))
 }
 

@@ -65,6 +65,8 @@ type server struct {
 	mu sync.Mutex
 	// queues holds those of the service, by the names that it knows.
 	queues map[string]*queue
+	// published holds the routes that processes have sent to.
+	published map[route]bool
 	topology
 	ledger
 }
@@ -81,7 +83,8 @@ func open() (step.Server, error) {
 		return nil, errors.New(variable + " must have the form amqp://USER:PASSWORD@HOST:PORT/VHOST, without TLS")
 	}
 	s := &server{uri: uri, prefix: "deliverytest_" + randomName() + ".", renewed: make(chan struct{}), copies: map[string]bool{}, queues: map[string]*queue{}}
-	s.topology = topology{map[string]string{}, map[binding]bool{}}
+	s.topology = topology{map[string]string{}, map[binding]bool{}, map[string]string{}}
+	s.published = map[route]bool{}
 	if s.conn, err = amqp.Dial(address); err != nil {
 		return nil, fmt.Errorf("cannot connect to RabbitMQ at %s: %w", s.address(), err)
 	}

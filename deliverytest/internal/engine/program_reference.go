@@ -114,7 +114,7 @@ func (r *run) learnProgram(isSecond bool) (ref reference, err error) {
 	if err == nil {
 		err = r.awaitRelay(ref)
 	}
-	return ref, cmp.Or(r.err(), err)
+	return ref, r.suggestStopAt(cmp.Or(r.err(), err))
 }
 
 func (g *program) deliverOnce() (ref reference, err error) {

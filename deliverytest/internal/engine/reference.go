@@ -104,6 +104,9 @@ func (t *Test) checkReference(unused error) error {
 	for i := 0; i < len(t.Messages) && err == nil; i++ {
 		err = t.checkEffect(i)
 	}
+	if err == nil {
+		err = r.checkStopAt()
+	}
 	if err != nil {
 		return r.explain(cmp.Or(r.err(), err))
 	}

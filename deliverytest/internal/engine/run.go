@@ -68,6 +68,8 @@ type run struct {
 	refused []closed.Address
 	// sentSecrets holds what may be a secret in its requests.
 	sentSecrets []string
+	// stoppable holds the topics that a proxy has asked about with [step.Stops].
+	stoppable []string
 	effects
 }
 

@@ -25,6 +25,7 @@ type Spec struct {
 	// Messages holds the text of each.
 	Messages            []string
 	Ignore, DeadLetters []string
+	StopAt              []string
 	Timeout             time.Duration
 	Attempts            int
 	// Database is the product that a program gets at its usual port, even if Start has not asked for it.
