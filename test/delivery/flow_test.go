@@ -33,7 +33,7 @@ func TestFlows(t *testing.T) {
 			"easels franz stores-first", "easels pull stores-first", "easels amqp stores-first",
 			"easels franz without StopAt", "easels pull without StopAt", "easels amqp without StopAt",
 			"easels sarama one-topic", "easels franz one-topic", "easels kafka-go one-topic",
-			"easels pull one-topic", "easels push one-topic", "easels core late", "easels amqp one-topic",
+			"easels pull one-topic", "easels push one-topic", "easels core crash", "easels amqp one-topic",
 			"easels amqp unbound", "StopAt unmatched", "StopAt invalid", "StopAt no topic", "StopAt of a fake")
 	}
 	runCases(t, cases, isLong, postgres, rabbit(t), easelsVariable+"="+path)
@@ -62,18 +62,17 @@ func flowCases() (cases []testCase) {
 		add(name+" right", "", "", withCopies(easels(role, "right"), role))
 		add(name+" stores-first", crash, "the topic "+topic+" never gets", easels(role, "stores-first"))
 
-		// The orders of the test still arrive. Only franz-go and JetStream repeat a publish without a copy.
-		variant, label := "one-topic", " one-topic"
-		if role == "core" { // its orders need a stream
-			variant, label = "right", " late"
+		// The orders of the test still arrive, and a publish that comes again is dropped where it is without StopAt.
+		switch s := easels(role, "one-topic"); role {
+		case "core": // its orders need a stream, and its publish has no answer
+			add(name+" crash", firstMessage+"^crash_at_INSERT", "", withCopies(easels(role, "right"), role))
+		case "franz":
+			add(name+" one-topic", late, "", s)
+		default:
+			add(name+" one-topic", late, "", withCopies(s, role))
 		}
-		s := easels(role, variant)
-		if role != "franz" {
-			s = withCopies(s, role)
-		}
-		add(name+label, late, "", s)
 
-		s = easels(role, "right")
+		s := easels(role, "right")
 		s.StopAt, s.Timeout = nil, 12*time.Second
 		add(name+" without StopAt", "", `(does not|keeps repeating).*add to the Service: StopAt: \[\]string\{"publish:`+topic+`"\}`, s)
 	}

@@ -1,0 +1,71 @@
+package kafkatest
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync/atomic"
+	"testing"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+)
+
+// A stopper is a gate that stops the topic tasks, and keeps the first answer from its client. It counts what is stored.
+type stopper struct {
+	step.Gate
+	answers, stored atomic.Int32
+}
+
+func (*stopper) StopsAt(topic string) bool { return topic == "tasks" }
+
+func (g *stopper) Before(step.Step) (step.Verdict, step.After) {
+	return step.Pass, func(a step.Answer) step.Verdict {
+		if a.Outcome == step.Stored {
+			g.stored.Add(1)
+		}
+		if g.answers.Add(1) == 1 {
+			return step.Fail
+		}
+		return step.Pass
+	}
+}
+
+// TestStoppedRecords has an idempotent producer send requests with two topics, and repeat the first.
+func TestStoppedRecords(t *testing.T) {
+	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	defer cancel()
+	g := new(stopper)
+	l, err := step.Listen(openServer(t), g)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer l.Close()
+	producer, err := kgo.NewClient(kgo.SeedBrokers(l.Addr()), kgo.ManualFlushing())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer producer.Close()
+	for range 2 {
+		var results kgo.FirstErrPromise
+		for _, topic := range []string{"tasks", "events", "tasks"} {
+			producer.Produce(ctx, &kgo.Record{Topic: topic}, results.Promise())
+		}
+		if producer.Flush(ctx); results.Err() != nil {
+			t.Fatal(results.Err())
+		}
+	}
+	if stored, answers := g.stored.Load(), g.answers.Load(); stored != 6 || answers == stored {
+		t.Errorf("%d of %d records are stored, want 6 and some repeats", stored, answers)
+	}
+	c := l.Client.(*client)
+	if err := c.send(Message{Topic: "tasks"}, ""); err != nil || fmt.Sprint(c.ends) != "map[events:2 tasks:1]" {
+		t.Errorf("after a message of the test, the topics end at %v, %v", c.ends, err)
+	}
+	metadata, err := kmsg.NewPtrMetadataRequest().RequestWith(ctx, producer)
+	if err != nil || len(metadata.Topics) != 2 || slices.ContainsFunc(metadata.Topics, isTwin) {
+		t.Errorf("a client is shown %+v, %v", metadata, err)
+	}
+}
