@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -43,7 +44,7 @@ func TestStoppedRecords(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer l.Close()
-	producer, err := kgo.NewClient(kgo.SeedBrokers(l.Addr()), kgo.ManualFlushing())
+	producer, err := kgo.NewClient(kgo.SeedBrokers(l.Addr()), kgo.ManualFlushing(), kgo.MetadataMinAge(10*time.Millisecond))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -19,8 +19,6 @@ type binding struct {
 type topology struct {
 	kinds    map[string]string
 	bindings map[binding]bool
-	// alternates holds the alternate exchange of each that has one.
-	alternates map[string]string
 }
 
 func (s *server) setBinding(b binding, exists bool) {

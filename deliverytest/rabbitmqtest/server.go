@@ -67,6 +67,8 @@ type server struct {
 	queues map[string]*queue
 	// published holds the routes that processes have sent to.
 	published map[route]bool
+	// alternates holds the alternate exchange of each exchange that has one.
+	alternates map[string]string
 	topology
 	ledger
 }
@@ -83,8 +85,8 @@ func open() (step.Server, error) {
 		return nil, errors.New(variable + " must have the form amqp://USER:PASSWORD@HOST:PORT/VHOST, without TLS")
 	}
 	s := &server{uri: uri, prefix: "deliverytest_" + randomName() + ".", renewed: make(chan struct{}), copies: map[string]bool{}, queues: map[string]*queue{}}
-	s.topology = topology{map[string]string{}, map[binding]bool{}, map[string]string{}}
-	s.published = map[route]bool{}
+	s.topology = topology{map[string]string{}, map[binding]bool{}}
+	s.published, s.alternates = map[route]bool{}, map[string]string{}
 	if s.conn, err = amqp.Dial(address); err != nil {
 		return nil, fmt.Errorf("cannot connect to RabbitMQ at %s: %w", s.address(), err)
 	}
