@@ -65,6 +65,10 @@ type server struct {
 	mu sync.Mutex
 	// queues holds those of the service, by the names that it knows.
 	queues map[string]*queue
+	// published holds the routes that processes have sent to.
+	published map[route]bool
+	// alternates holds the alternate exchange of each exchange that has one.
+	alternates map[string]string
 	topology
 	ledger
 }
@@ -82,6 +86,7 @@ func open() (step.Server, error) {
 	}
 	s := &server{uri: uri, prefix: "deliverytest_" + randomName() + ".", renewed: make(chan struct{}), copies: map[string]bool{}, queues: map[string]*queue{}}
 	s.topology = topology{map[string]string{}, map[binding]bool{}}
+	s.published, s.alternates = map[route]bool{}, map[string]string{}
 	if s.conn, err = amqp.Dial(address); err != nil {
 		return nil, fmt.Errorf("cannot connect to RabbitMQ at %s: %w", s.address(), err)
 	}
