@@ -11,7 +11,6 @@ import (
 	"time"
 
 	_ "github.com/glebarez/go-sqlite"
-	_ "github.com/go-sql-driver/mysql"
 	"go.mongodb.org/mongo-driver/v2/bson"
 
 	"github.com/deliverylint/deliverylint/test/proof/internal/wire"
@@ -31,24 +30,16 @@ func (w *world) database() string {
 // openDatabase makes the empty database of a variant.
 func (l *lab) openDatabase(t *testing.T, w *world) {
 	t.Helper()
-	open := func(driver, dsn string) {
-		db, err := sql.Open(driver, dsn)
+	switch w.database() {
+	case "sqlite":
+		w.variant.location = filepath.Join(t.TempDir(), "service.db") + "?_pragma=busy_timeout(10000)&_pragma=journal_mode(wal)&_pragma=synchronous(off)"
+		db, err := sql.Open("sqlite", w.variant.location)
 		if err != nil {
 			t.Fatal(err)
 		}
 		t.Cleanup(func() { db.Close() })
 		db.SetMaxOpenConns(1)
 		w.db = db
-	}
-	switch w.database() {
-	case "mysql":
-		w.variant.location = l.mysql
-		open("mysql", "root@tcp("+l.mysql+")/")
-		w.exec(t, "CREATE DATABASE "+w.name)
-		open("mysql", "root@tcp("+l.mysql+")/"+w.name+"?multiStatements=true&interpolateParams=true")
-	case "sqlite":
-		w.variant.location = filepath.Join(t.TempDir(), "service.db") + "?_pragma=busy_timeout(10000)&_pragma=journal_mode(wal)&_pragma=synchronous(off)"
-		open("sqlite", w.variant.location)
 	case "mongodb":
 		w.mongo, w.mongoAddress = l.mongoClient.Database(w.name), l.mongo
 		for _, name := range w.variant.tables { // two transactions cannot both create one
@@ -66,8 +57,6 @@ func (l *lab) openDatabase(t *testing.T, w *world) {
 func (w *world) databaseEnvironment(p *process) ([]string, error) {
 	listen, server := wire.Postgres, ""
 	switch w.database() {
-	case "mysql":
-		listen, server = wire.MySQL, w.variant.location
 	case "sqlite":
 		listen = wire.Embedded
 	case "mongodb":
@@ -81,8 +70,6 @@ func (w *world) databaseEnvironment(p *process) ([]string, error) {
 	}
 	p.proxies = append(p.proxies, proxy)
 	switch w.database() {
-	case "mysql":
-		return []string{fmt.Sprintf("DATABASE_URL=root@tcp(%s)/%s?parseTime=true&clientFoundRows=%t", proxy.Address(), w.name, w.variant.countsMatchedRows)}, nil
 	case "sqlite":
 		return []string{"DATABASE_URL=" + w.variant.location, "GATE=" + proxy.Address()}, nil
 	case "mongodb":
@@ -97,11 +84,8 @@ func (w *world) databaseEnvironment(p *process) ([]string, error) {
 
 // connections counts those that processes have left at the server.
 func (w *world) connections() (n int, err error) {
-	switch w.database() {
-	case "postgres":
+	if w.database() == "postgres" {
 		err = w.db.QueryRow("SELECT count(*) FROM pg_stat_activity WHERE application_name = $1", w.name).Scan(&n)
-	case "mysql":
-		err = w.db.QueryRow("SELECT count(*) FROM information_schema.processlist WHERE db = DATABASE() AND id <> CONNECTION_ID()").Scan(&n)
 	}
 	return n, err
 }
@@ -172,11 +156,7 @@ func (w *world) insert(table string, row []any) error {
 		if at, ok := value.(time.Time); ok && w.database() == "sqlite" {
 			value = at.UnixMicro()
 		}
-		placeholder := fmt.Sprint("$", i+1)
-		if w.database() == "mysql" {
-			placeholder = "?"
-		}
-		placeholders, args = append(placeholders, placeholder), append(args, value)
+		placeholders, args = append(placeholders, fmt.Sprint("$", i+1)), append(args, value)
 	}
 	_, err := w.db.Exec("INSERT INTO "+table+" VALUES ("+strings.Join(placeholders, ", ")+")", args...)
 	return err

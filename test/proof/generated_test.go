@@ -9,13 +9,16 @@ import (
 func TestGenerated(t *testing.T) {
 	t.Parallel() // it mostly waits out the backoff of the relays
 	newLab(t)
-	tables := append(readFiles(t, ".", "services/schema.sql"), `INSERT INTO orders VALUES ('e0', 'new'), ('e1', 'new'); INSERT INTO accounts VALUES ('e0', 0)`)
-	ask := func(t *testing.T, dir string, broker source, question string) {
+	nameMySQL(t)
+	const tables = `CREATE TABLE orders (id varchar(9) PRIMARY KEY, state text NOT NULL); INSERT INTO orders VALUES ('e0', 'new'), ('e1', 'new');
+		CREATE TABLE accounts (id varchar(9) PRIMARY KEY, cents bigint NOT NULL); INSERT INTO accounts VALUES ('e0', 0)`
+	ask := func(t *testing.T, dir, database string, broker source, question string) {
 		program := filepath.Join(t.TempDir(), "service")
 		succeed(t, dir, "go", "build", "-o", program)
 		s := subject{
 			Commands:  [][2]string{{program, ""}},
-			Schema:    append(readFiles(t, dir, "*/*.up.sql"), tables...),
+			Schema:    append(readFiles(t, dir, "*/*.up.sql"), tables),
+			MySQL:     database == "mysql",
 			Broker:    broker,
 			Questions: []string{question},
 			Messages:  []string{entity(0), entity(1)},
@@ -29,13 +32,15 @@ func TestGenerated(t *testing.T) {
 		t.Parallel()
 		dir := copyAsModule(t, "testdata/generated/aftercommit", "services/consume")
 		succeed(t, dir, tool(t), "-fix", "-unsafe-fixes", "./...")
-		ask(t, dir, kafka, "Requests")
+		ask(t, dir, "postgres", kafka, "Requests")
 	})
-	t.Run("called", func(t *testing.T) {
-		t.Parallel()
-		dir := copyAsModule(t, "testdata/generated/called")
-		succeed(t, dir, tool(t), "scaffold", "outbox", "-db", "postgres", "-driver", "sql", "-broker", "amqp", "-migrations", "none")
-		succeed(t, dir, tool(t), "scaffold", "inbox", "-db", "postgres", "-driver", "sql", "-migrations", "none")
-		ask(t, dir, rabbitMQ, "Messages")
-	})
+	for name, database := range map[string]string{"called": "postgres", "called_mysql": "mysql"} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			dir := copyAsModule(t, "testdata/generated/called")
+			succeed(t, dir, tool(t), "scaffold", "outbox", "-db", database, "-driver", "sql", "-broker", "amqp", "-migrations", "none")
+			succeed(t, dir, tool(t), "scaffold", "inbox", "-db", database, "-driver", "sql", "-migrations", "none")
+			ask(t, dir, database, rabbitMQ, "Messages")
+		})
+	}
 }

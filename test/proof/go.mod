@@ -70,6 +70,7 @@ require (
 	github.com/deliverylint/deliverylint v0.0.0
 	github.com/deliverylint/deliverylint/deliverytest v0.0.0
 	github.com/deliverylint/deliverylint/deliverytest/kafkatest v0.0.0
+	github.com/deliverylint/deliverylint/deliverytest/mysqltest v0.0.0
 	github.com/deliverylint/deliverylint/deliverytest/natstest v0.0.0
 	github.com/deliverylint/deliverylint/deliverytest/rabbitmqtest v0.0.0
 	github.com/google/go-tpm v0.9.8 // indirect
@@ -113,3 +114,5 @@ replace github.com/deliverylint/deliverylint/deliverytest/kafkatest => ../../del
 replace github.com/deliverylint/deliverylint/deliverytest/natstest => ../../deliverytest/natstest
 
 replace github.com/deliverylint/deliverylint/deliverytest/rabbitmqtest => ../../deliverytest/rabbitmqtest
+
+replace github.com/deliverylint/deliverylint/deliverytest/mysqltest => ../../deliverytest/mysqltest

@@ -62,8 +62,16 @@ func (s subject) showRepair(t *testing.T, h harm) {
 	t.Helper()
 	if isLong {
 		s.ask(t)
-	} else if out, err := s.askChild(t, h.run); err != nil || !runResult.MatchString(out) {
-		t.Errorf("want a pass of the run %s, got %v", h.run, err)
+	} else {
+		s.pass(t, h.run)
+	}
+}
+
+// pass checks that s passes the selected runs of its first question.
+func (s subject) pass(t *testing.T, only string) {
+	t.Helper()
+	if out, err := s.askChild(t, only); err != nil || !runResult.MatchString(out) {
+		t.Errorf("want a pass of the run %s, got %v", only, err)
 	}
 }
 

@@ -21,9 +21,9 @@ import (
 // A lab has the servers of one test.
 type lab struct {
 	postgres, amqp string
-	// Only the variants of the examples use MySQL and MongoDB.
-	mysql, mongo string
-	mongoClient  *mongo.Client
+	// Only the variants of the examples use MongoDB.
+	mongo       string
+	mongoClient *mongo.Client
 }
 
 // newLab starts PostgreSQL and RabbitMQ, and names them to the library in the environment.
@@ -37,6 +37,16 @@ func newLab(t *testing.T) *lab {
 	os.Setenv("DELIVERYTEST_POSTGRES", l.postgres)
 	os.Setenv("DELIVERYTEST_RABBITMQ", l.amqp)
 	return l
+}
+
+// nameMySQL starts that server, and names it as [newLab] does the others.
+func nameMySQL(t *testing.T) {
+	t.Helper()
+	address := servers.MySQL(t)
+	if address == "" {
+		t.Skip("no MySQL")
+	}
+	os.Setenv("DELIVERYTEST_MYSQL", "root@tcp("+address+")/")
 }
 
 // subjects are those of the stream EVENTS.

@@ -9,7 +9,7 @@ import (
 const proofModule = "github.com/deliverylint/deliverylint/test/proof"
 
 // ownModules holds the directories of the modules of this repository that go.mod requires.
-var ownModules = []string{"", "/deliverytest", "/deliverytest/kafkatest", "/deliverytest/natstest", "/deliverytest/rabbitmqtest"}
+var ownModules = []string{"", "/deliverytest", "/deliverytest/kafkatest", "/deliverytest/mysqltest", "/deliverytest/natstest", "/deliverytest/rabbitmqtest"}
 
 // copyRequirements makes dir a module like this one, with the given packages of it.
 func copyRequirements(t *testing.T, dir string, packages ...string) {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/deliverytest"
 	"github.com/deliverylint/deliverylint/deliverytest/kafkatest"
+	"github.com/deliverylint/deliverylint/deliverytest/mysqltest"
 	"github.com/deliverylint/deliverylint/deliverytest/natstest"
 	"github.com/deliverylint/deliverylint/deliverytest/rabbitmqtest"
 )
@@ -27,11 +28,15 @@ type subject struct {
 	// Schema holds the SQL of its tables and their rows. Jobs adds the tables of River.
 	Schema []string
 	Jobs   bool
+	// MySQL selects that database. With CountsMatchedRows, it reports the rows that a statement matches, rather than changes.
+	MySQL, CountsMatchedRows bool
 	// Broker is where it consumes or publishes. The zero value is none.
 	Broker source
 	// Questions names the methods of deliverytest.Service to call. For Requests, the messages do not go through the broker.
 	Questions []string
 	Messages  []string
+	// Around, if set, is sent before and after each of them. It need not change anything.
+	Around string
 	// Attempts is the length of an outage, or 0 for the default.
 	Attempts int
 	// Accepted maps the failures that are intended to their reasons.
@@ -44,6 +49,9 @@ const queue = "parcels"
 // ask asks each question about s.
 func (s subject) ask(t *testing.T) {
 	service := deliverytest.Service[string]{Setup: s.setup, Start: s.start, Attempts: s.Attempts}
+	if s.MySQL {
+		service.Database = mysqltest.Database
+	}
 	for what, reason := range s.Accepted {
 		service = service.Accept(what, reason)
 	}
@@ -70,7 +78,16 @@ func (s subject) start(p *deliverytest.Process) (deliverytest.Handler[string], e
 	if err != nil {
 		return nil, err
 	}
-	env = append(env, "DATABASE_URL="+p.URL())
+	url := p.URL()
+	if s.CountsMatchedRows {
+		url += "&clientFoundRows=true"
+	}
+	env = append(env, "DATABASE_URL="+url)
+	if send := handle; s.Around != "" {
+		handle = func(ctx context.Context, body string) error {
+			return errors.Join(send(ctx, s.Around), send(ctx, body), send(ctx, s.Around))
+		}
+	}
 	for i, command := range s.Commands {
 		program := deliverytest.Program{Path: command[0], Args: command[1:], Env: env, Open: true}
 		if i == 0 && s.Questions[0] == "Requests" {

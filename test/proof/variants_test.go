@@ -24,10 +24,8 @@ type variantWorld struct {
 	exampletest.Variant
 	// tables are those of its story.
 	tables []string
-	// location is the address of MySQL, or the name of a SQLite database.
+	// location is the name of a SQLite database.
 	location string
-	// countsMatchedRows makes MySQL report the rows that a statement matches, rather than changes.
-	countsMatchedRows bool
 	// refuses is set during an outage of its Kafka.
 	usesKafka bool
 	refuses   atomic.Bool
@@ -138,9 +136,10 @@ func TestEachExcerptIsExecuted(t *testing.T) {
 // TestVariants repairs each variant as its plans say, has the linter check that, and runs both forms with faults.
 func TestVariants(t *testing.T) {
 	l := newLab(t)
-	if l.mysql, l.mongo = servers.MySQL(t), servers.MongoDB(t); l.mysql == "" || l.mongo == "" {
-		t.Skip("a server is missing")
+	if l.mongo = servers.MongoDB(t); l.mongo == "" {
+		t.Skip("no MongoDB")
 	}
+	nameMySQL(t)
 	l.mongoClient = initiateMongoDB(t, l.mongo)
 	preparing := make(chan struct{}, 1) // more compilers at once would starve the stories that run meanwhile
 	for _, v := range exampletest.Variants() {
@@ -255,43 +254,49 @@ func checkPlans(t *testing.T, v exampletest.Variant, dir string) (scaffold []str
 // runVariant checks that the wrong form of a story does harm, or that the right one does none. The module of v is in dir.
 func (l *lab) runVariant(t *testing.T, v exampletest.Variant, st story, form exampletest.Form, dir, program string) {
 	schema := readFiles(t, dir, "schema.sql", "outbox/*.up.sql")
-	if v.Postgres() {
-		s := variantSubject(v, st, schema, program)
-		if form == exampletest.Wrong {
-			if st.name == "enqueue" { // it has no relay yet
-				s.Commands = s.Commands[:1]
-			}
-			s.showHarm(t, st.harm)
-			return
+	newWorld := func() *world {
+		return l.variantWorld(t, v, &st, schema, string(form)+"_"+v.Driver+"_"+v.DB+"_"+st.name)
+	}
+	s, isInLibrary, hasStates := variantSubject(v, st, schema, program), v.Postgres() || v.MySQL(), strings.HasPrefix(st.name, "states")
+	switch {
+	case form == exampletest.Wrong && isInLibrary:
+		if st.name == "enqueue" { // it has no relay yet
+			s.Commands = s.Commands[:1]
 		}
+		s.showHarm(t, st.harm)
+	case form == exampletest.Wrong:
+		newWorld().showHarm(t, &st, program)
+	case isInLibrary:
 		if s.showRepair(t, st.harm); st.takes == requests {
 			return
 		}
-	}
-	w := l.variantWorld(t, v, &st, schema, string(form)+"_"+v.Driver+"_"+v.DB+"_"+st.name)
-	switch {
-	case form == exampletest.Wrong:
-		w.showHarm(t, &st, program)
-		return
-	case v.Postgres(): // the library needs an acknowledgement for each message
-		w.stands(t, &st, program, poisoned)
+		if v.Postgres() { // the library needs an acknowledgement for each message
+			newWorld().stands(t, &st, program, poisoned)
+		}
+		if s.CountsMatchedRows = v.MySQL(); hasStates {
+			s.Around = firstState
+		}
+		if s.CountsMatchedRows || hasStates {
+			s.pass(t, "^message_1(_after_2)?$/^(duplicate|late)$")
+		}
 	default:
-		w.showNoHarm(t, &st, program)
-	}
-	if strings.HasPrefix(st.name, "states") { // the library refuses a message that changes nothing
-		w.stands(t, withFirstState(st), program, schedule{messages: []int{0, 0, 1, 0}, wait: ackWait})
+		w := newWorld()
+		if w.showNoHarm(t, &st, program); hasStates {
+			w.stands(t, withFirstState(st), program, schedule{messages: []int{0, 0, 1, 0}, wait: ackWait})
+		}
 	}
 }
 
-// variantSubject returns a story of a variant for PostgreSQL as the library runs it.
+// variantSubject returns a story of a variant for PostgreSQL or MySQL as the library runs it.
 func variantSubject(v exampletest.Variant, st story, schema []string, program string) subject {
 	s := st.subject(slices.Clip(schema), program)
+	s.MySQL = v.MySQL()
 	for _, table := range st.tables {
 		for _, row := range initialRows[table] {
 			var values []string
 			for _, value := range row {
 				if at, ok := value.(time.Time); ok {
-					value = at.Format(time.RFC3339)
+					value = at.Format(time.DateTime + "-07:00")
 				}
 				values = append(values, fmt.Sprintf("'%v'", value))
 			}
@@ -338,17 +343,13 @@ func (w *world) showNoHarm(t *testing.T, st *story, program string) {
 	if st.takes == requests {
 		w.stands(t, st, program, outage)
 	}
-	if w.variant.MySQL() {
-		w.variant.countsMatchedRows = true
-		w.stands(t, st, program, schedule{messages: []int{1, 1, 0}, wait: ackWait})
-		w.variant.countsMatchedRows = false
-	}
 }
 
-// withFirstState returns st with messages that hold the first and the last state. No state comes before the first.
+// firstState is a message that no guard accepts, since no state comes before its own.
+const firstState = `{"order": "e0", "status": "new"}`
+
+// withFirstState returns st with messages that hold the first and the last state.
 func withFirstState(st story) *story {
-	st.message = func(i int) string {
-		return fmt.Sprintf(`{"order": "e0", "status": %q}`, [2]string{"new", "shipped"}[i])
-	}
+	st.message = func(i int) string { return [2]string{firstState, `{"order": "e0", "status": "shipped"}`}[i] }
 	return &st
 }

@@ -1,5 +1,5 @@
 // Package wire stands between a process and its servers. It reads the protocols of
-// PostgreSQL, MySQL, MongoDB, NATS and AMQP as they pass, counts what changes or asks something, and
+// PostgreSQL, MongoDB, NATS and AMQP as they pass, counts what changes or asks something, and
 // holds one of these requests until it is said what becomes of it. The process knows
 // nothing of it.
 package wire

@@ -21,9 +21,6 @@ type Proxy struct {
 // Postgres stands before a PostgreSQL server, without TLS.
 func Postgres(g *Gate, server string) (*Proxy, error) { return listen(g, server, postgres) }
 
-// MySQL stands before a MySQL server, without TLS or compression.
-func MySQL(g *Gate, server string) (*Proxy, error) { return listen(g, server, mySQL) }
-
 // Embedded stands for a database inside the process, which announces each statement and waits for its echo.
 func Embedded(g *Gate, _ string) (*Proxy, error) { return listen(g, "", embedded) }
 

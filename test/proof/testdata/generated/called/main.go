@@ -6,8 +6,10 @@ import (
 	"database/sql"
 	"log"
 	"os"
+	"strings"
 	"time"
 
+	_ "github.com/go-sql-driver/mysql"
 	_ "github.com/jackc/pgx/v5/stdlib"
 	amqp "github.com/rabbitmq/amqp091-go"
 
@@ -20,7 +22,11 @@ func main() {
 }
 
 func run(ctx context.Context) error {
-	db, err := sql.Open("pgx", os.Getenv("DATABASE_URL"))
+	driver, url := "mysql", os.Getenv("DATABASE_URL")
+	if strings.HasPrefix(url, "postgres:") {
+		driver = "pgx"
+	}
+	db, err := sql.Open(driver, url)
 	if err != nil {
 		return err
 	}
