@@ -1,7 +1,7 @@
 // Package deliverytest tests whether a message can be applied twice, be lost,
 // or overwrite newer state.
 //
-// It runs a handler on a real PostgreSQL database, first undisturbed, and then
+// It runs a handler on real PostgreSQL, MySQL or Redis, first undisturbed, and then
 // once for each fault: a duplicate, a race, a crash or an outage. Each run must
 // end as the undisturbed one did, so a test needs no assertions. The code under
 // test is a function, or a whole program on a real broker.
@@ -13,9 +13,7 @@
 //
 //	func TestCredit(t *testing.T) {
 //		deliverytest.Service[Credit]{
-//			Setup: func(db *sql.DB, url string) error {
-//				return migrate(url) // and insert the rows that the messages need
-//			},
+//			Setup: deliverytest.Migrate("migrations", `INSERT INTO wallets VALUES ('ann', 0)`),
 //			Start: func(p *deliverytest.Process) (deliverytest.Handler[Credit], error) {
 //				pool, err := pgxpool.New(context.Background(), p.URL())
 //				if err != nil {
@@ -57,15 +55,13 @@
 //		})
 //	},
 //
-// For a server, it makes a request with its context, and returns an error unless that succeeds:
+// For a server, it is [Process.Sender]:
 //
-//	Start: func(p *deliverytest.Process) (deliverytest.Handler[Order], error) {
-//		port := p.FreePort()
-//		place := func(ctx context.Context, o Order) error { return post(ctx, port, o) }
-//		return place, p.Run(deliverytest.Program{
+//	Start: func(p *deliverytest.Process) (deliverytest.Handler[deliverytest.Request], error) {
+//		return p.Sender(8080), p.Run(deliverytest.Program{
 //			Path: "./cmd/orders",
-//			Port: port,
-//			Env:  []string{"DATABASE_URL=" + p.URL(), "NATS_URL=" + natstest.URL(p), fmt.Sprint("PORT=", port)},
+//			Port: 8080,
+//			Env:  []string{"DATABASE_URL=" + p.URL(), "NATS_URL=" + natstest.URL(p)},
 //		})
 //	},
 //
@@ -79,7 +75,7 @@
 // # Steps and results
 //
 // A step is a statement that reaches the database through [Process.URL], a
-// publish or acknowledgement on one of the test's brokers, a request to a host of
+// command to Redis, a publish or acknowledgement on one of the test's brokers, a request to a host of
 // [Process.Serve], a call of [Process.Publish], or one that the test wraps in [Process.Step].
 // Any driver works that speaks PostgreSQL's protocol without TLS.
 //
@@ -120,4 +116,6 @@
 // written. Otherwise they start a temporary server from the installed
 // binaries, which ends with the test program. A test without Setup that never
 // calls [Process.URL] needs neither. With -short, all are skipped.
+//
+// For MySQL and MariaDB, see the module mysqltest, and for Redis, redistest.
 package deliverytest

@@ -154,8 +154,8 @@ type Program struct {
 // creates its own tables, Start can then insert the rows that are missing.
 //
 // The program reaches only the database, the brokers and the hosts of p, its Routes, and the
-// loopback addresses in its Env and Args. The ports 5432, 9092, 5672 and 4222 of any host lead to
-// those servers. Telemetry is refused. So is any other connection, which also fails the test.
+// loopback addresses in its Env and Args. The usual ports of those servers, such as 5432 or 9092, lead
+// there from any host. Telemetry is refused. So is any other connection, which also fails the test.
 //
 // The Handler gives the program its work: it is the Sender of a broker, or makes a
 // request. The test then waits until each message is acknowledged, and each relay

@@ -57,6 +57,7 @@ type Service[M any] struct {
 	//	publish:metrics.*         some topics
 	//	publish:orders.trace_id   a field of the messages to the topic orders
 	//	state:cache               a State
+	//	redis:cache:*             some keys
 	//	call:POST pay.example/*   some HTTP requests
 	Ignore []string
 
@@ -95,6 +96,7 @@ type Service[M any] struct {
 //   - if a commit, publish or call takes effect, but returns an error;
 //   - if an HTTP request gets the status 429, or its answer is lost;
 //   - if a broker loses a publish that is unconfirmed or transient, or that none of the service's queues takes;
+//   - if a stalled replica deletes a lock in Redis that has no owner;
 //   - if the relays of two replicas run at once;
 //   - if a publish fails while several rows wait for the relay;
 //   - for a program, if the next message comes while a step hangs;

@@ -4,10 +4,7 @@
 //
 //	deliverytest.Service[Event]{
 //		Database: mysqltest.Database,
-//		Setup: func(db *sql.DB, _ string) error {
-//			_, err := db.Exec(schema) // it may have several statements
-//			return err
-//		},
+//		Setup:    deliverytest.Migrate("migrations"),
 //		Start: func(p *deliverytest.Process) (deliverytest.Handler[Event], error) {
 //			db, err := sql.Open("mysql", p.URL())
 //			...
