@@ -36,8 +36,8 @@ func printTestHelp(w io.Writer, args []string) error {
 
 func testUsage(w io.Writer) {
 	fmt.Fprint(w, `The library deliverytest runs a function or a whole program on PostgreSQL, MySQL
-or Redis, and Kafka, RabbitMQ or NATS: first undisturbed, and then with a crash, a
-failure, a duplicate or a race in each run. Each must end as the first one did.
+or Redis, and Kafka, RabbitMQ or NATS: first undisturbed, and then with a crash,
+a failure, a duplicate or a race in each run. Each must end as the first one did.
 
 Each of these prints a complete test to adapt:
 `)
@@ -50,9 +50,9 @@ Install it from your copy of deliverylint's repository, such as file:///a/clone:
   export GOPRIVATE=github.com/deliverylint
   lib=github.com/deliverylint/deliverylint/deliverytest
   go get $lib@main $lib/kafkatest@main    # and each other module that you need
-That raises your go line to 1.22, with NATS to 1.24 or with Kafka to 1.25, and may
-upgrade your client. So put the tests of a program into a module of their own,
-and add its directory to paths.exclude in the settings.
+That raises your go line to 1.22, with NATS to 1.24 or with Kafka to 1.25, and
+may upgrade your client. So put the tests of a program into a module of their
+own, and add its directory to paths.exclude in the settings.
 
 PostgreSQL must be installed, or named by a URL in DELIVERYTEST_POSTGRES. With
 Database: mysqltest.Database, that is MySQL or MariaDB, and DELIVERYTEST_MYSQL.
@@ -69,6 +69,8 @@ only the test's addresses:
 A program inherits no environment, and reaches only these, whatever its .env
 says. Their usual ports and hosts lead there too. Any other connection fails the
 test, which prints the line to add. C code or a binary needs Program.Open.
+As Setup, deliverytest.Migrate(folder, inserts...) applies a folder of SQL files.
+If the program also consumes what it publishes, list that topic in StopAt.
 
 Then:
   1. Before the repair, run DELIVERYTEST_RECORD=1 go test -run NAME. That writes
