@@ -146,6 +146,8 @@ func operationCases() (cases []testCase) {
 		{"nats memory", cut, "does not subscribe to sales.*forgets the stream SALES"},
 		{"amqp idles", cut, "does not consume from a queue"},
 		{"amqp dials-once", cut, "does not consume from a queue"}, {"amqp dials-again", cut},
+		{"announcer stays-away", "request_2/^cut", `does not connect to RabbitMQ again.*Accept\("cut connection: stall"`}, {"announcer right", "request_2/^cut"},
+		{"announcer with-loop", firstRequest + "^crash_at_publish", "crashes before publish sold, " + unsent},
 		{"kafka consumes-once", "message_2/^rebalance", "group rebalances before message 2, the program does not join its group again"},
 		{"kafka retries-unreadable", backlog + "^unreadable", "an unreadable message waits before message 1, the program does not commit"},
 		{"relay needs-listener", firstRequest + "^outage_at_DELETE", "does not repeat its poll"},
@@ -180,7 +182,7 @@ func operationCases() (cases []testCase) {
 // tills returns the test for a description of the form "ROLE VARIANT".
 func tills(description string) func(*testing.T) {
 	role, variant, _ := strings.Cut(description, " ")
-	isServer := role == "server" || role == "forwarder" || role == "fallback"
+	isServer := role == "server" || role == "forwarder" || role == "fallback" || role == "announcer"
 	s := deliverytest.Service[string]{
 		Setup: func(db *sql.DB, _ string) error {
 			_, err := db.Exec(`CREATE TABLE sales (id text PRIMARY KEY); CREATE TABLE outbox (id text); CREATE TABLE unsent (id text); CREATE TABLE cursors (id int PRIMARY KEY, last text)`)
@@ -230,6 +232,8 @@ func tillsBroker(p *deliverytest.Process, role string) (string, deliverytest.Han
 		return kafkatest.Addr(p), func(ctx context.Context, id string) error {
 			return send(ctx, kafkatest.Message{Topic: "sales", Body: body(id)})
 		}
+	case "announcer":
+		return rabbitmqtest.URL(p), nil
 	case "server", "forwarder", "fallback":
 		return kafkatest.Addr(p, "sold"), nil
 	}

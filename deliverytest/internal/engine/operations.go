@@ -171,15 +171,33 @@ func (g *program) awaitRequest(p *Process, s step.Step) {
 }
 
 // reconnect cuts the connections of an idle program to its brokers.
+//
+// A publish that meets the broken connection has the harm of a failure. A program that does not even try to connect again has one of its own.
 func (r *run) reconnect(messages []int) ([]result.Result, error) {
-	return r.afterChange(messages[0], func(l *link) (string, error) {
-		defer l.Sever(l.own)
+	var severed []*link
+	want, err := r.afterChange(messages[0], func(l *link) (lost string, err error) {
 		if c, ok := l.Client.(step.Restarter); ok {
-			lost, err := c.Restart(l.own)
-			return l.product.Name + " restarts" + lost, err
+			lost, err = c.Restart(l.own)
 		}
-		return l.product.Name + " restarts", nil
+		if l.Sever(l.own) > 0 {
+			severed = append(severed, l)
+		}
+		return l.product.Name + " restarts" + lost, err
 	})
+	got, err := r.snapshotUnless(err)
+	if err != nil || len(r.harms(want, got)) == 0 {
+		return want, err
+	}
+	limit := r.watch.Timeout * 3 / 5 // no usual backoff is near that
+	for deadline := time.Now().Add(limit); r.current.sleep(pollInterval); {
+		severed = slices.DeleteFunc(r.current.linksTo(func(l *link) bool { return slices.Contains(severed, l) }), func(l *link) bool { return l.Usage().Refused > 0 })
+		if len(severed) == 0 {
+			break
+		} else if time.Now().After(deadline) {
+			return nil, r.giveUp(judge.Stalled, fmt.Sprintf("the program does not connect to %s again within %v, and %s", severed[0].product.Name, limit, r.harms(want, got)[0].Text))
+		}
+	}
+	return want, r.err()
 }
 
 // regroup lets the group of an idle program rebalance.

@@ -358,3 +358,29 @@ func TestHurry(t *testing.T) {
 	check(time.Second, true, true)
 	check(time.Minute, true, false)
 }
+
+// A loop that was too slow to be learned is no work, until it finds some.
+func TestUnknownLoop(t *testing.T) {
+	const flags = "SELECT flags"
+	p := start(t, new(Habits), Disturbed)
+	p.gets()
+	for i, round := range []struct {
+		name    string
+		rows    int
+		isEvent bool
+	}{
+		{flags, 1, true}, {flags, 1, true}, {flags, 1, false}, {flags, 2, true},
+		{mark, 1, true}, {mark, 1, true}, {mark, 0, true}, {mark, 0, true}, {mark, 0, false}, {mark, 1, true},
+	} {
+		before := p.Events
+		p.sleeps(2 * time.Second)
+		if p.does(round.name, round.rows); (p.Events > before) != round.isEvent {
+			t.Errorf("round %d counts as an event: %v", i, !round.isEvent)
+		}
+	}
+	p = learning(t)
+	p.gets()
+	if p.rests(); p.does(flags, 1).IsStep {
+		t.Error("a statement between two messages is a step of the first")
+	}
+}

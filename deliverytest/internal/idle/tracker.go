@@ -39,6 +39,8 @@ type Tracker struct {
 	transactions map[step.Session]transaction
 	// rounds has an entry for the shape of each statement that it has made, and that is no step.
 	rounds map[string]round
+	// unknown holds what it has done with each shape that the undisturbed run has not seen.
+	unknown map[string]repetition
 	// expired is the last time that its messages were taken from it, or the end of a time in which they must not be.
 	expired time.Time
 }
@@ -54,9 +56,17 @@ type transaction struct {
 // A round counts how often a statement has come since an event of its process, and how often it has found nothing.
 type round struct{ event, count, empty int }
 
+// A repetition follows a statement that may belong to a loop which is too slow to have been learned.
+type repetition struct {
+	answer step.Answer
+	at     time.Time
+	// isFutile is set while it comes slowly, changes nothing, and has the same answer each time.
+	isFutile bool
+}
+
 // NewTracker returns the tracker for a process that is starting.
 func (w *Watch) NewTracker() *Tracker {
-	return &Tracker{watch: w, transactions: map[step.Session]transaction{}, rounds: map[string]round{}}
+	return &Tracker{watch: w, transactions: map[step.Session]transaction{}, rounds: map[string]round{}, unknown: map[string]repetition{}}
 }
 
 // Acts records that the process has done something that may lead to more.
@@ -100,6 +110,10 @@ func (t *Tracker) Sends(s step.Step, now time.Time) Request {
 		q.Name, q.IsStep = s.Name+" after "+last, last != ""
 	case t.Work == nil, role == routine, role == atStart:
 		q.IsRoutine = role == routine
+	case role == unseen && t.watch.Learner != nil && t.Phase == Resting && s.IsStatement(): // the learner notices if it is work
+	case t.unknown[s.Shape].isFutile: // it must not keep the process from its rest
+		q.IsRoutine = true
+		t.Work.Counts[s.Name]++ // unless that is waiting for a lease
 	default: // after a restart, the message can come before Start has returned
 		q.IsStep = t.Phase != Starting || role == inWork
 	}
@@ -125,6 +139,9 @@ func (t *Tracker) Answered(q Request, a step.Answer, now time.Time) (hasFoundWor
 	if l := t.watch.Learner; l != nil && (q.IsStatement() || q.IsHTTP()) && !q.IsControl() && !a.HasFailed {
 		l.seesAnswer(t, q.Step, a, now)
 	}
+	if t.watch.Learner == nil && (q.IsStatement() || q.Kind == step.Fetch) && !q.IsControl() && t.watch.shapes[q.Shape].role == unseen {
+		t.followUnknown(q, a, now)
+	}
 	tx := t.transactions[q.Session]
 	switch u := t.watch.shapes[q.Shape]; {
 	case q.IsStep:
@@ -146,6 +163,15 @@ func (t *Tracker) Answered(q Request, a step.Answer, now time.Time) (hasFoundWor
 		delete(t.transactions, q.Session)
 	}
 	return hasFoundWork
+}
+
+func (t *Tracker) followUnknown(q Request, a step.Answer, now time.Time) {
+	last := t.unknown[q.Shape]
+	hasNoEffect := !a.HasFailed && (a.Rows == 0 || q.Kind != step.Write && !q.CommitsItself)
+	isFutile := hasNoEffect && !last.at.IsZero() && a == last.answer && (last.isFutile || now.Sub(last.at) > ShortPeriod)
+	if t.unknown[q.Shape] = (repetition{a, now, isFutile}); last.isFutile && !isFutile { // it has found work
+		t.Acts(now)
+	}
 }
 
 // MissesAnswer records that the process may wait for an answer for the given time, with its message in its hands.

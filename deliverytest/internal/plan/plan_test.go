@@ -22,6 +22,8 @@ func work(isRelay bool, names ...string) *step.Work {
 			s.Kind, s.CommitsItself = step.Write, !isInTx
 		case "SETNX", "DEL":
 			s.Kind, s.CommitsItself, s.IsAtomic, s.Lock, s.Unlocks = step.Write, true, true, topic, verb == "DEL"
+		case "SET":
+			s.Kind, s.CommitsItself, s.IsAtomic = step.Write, true, true
 		case "poll":
 			s.Kind = step.Poll
 		case step.Acknowledgement:
@@ -127,6 +129,9 @@ func TestTrials(t *testing.T) {
 			1/duplicate; 1/late duplicate; 2/duplicate; 1/crash at SELECT a; 1/failure at SELECT a; 1/outage at SELECT a; 1/crash at acknowledgement
 			1/overtaking at SELECT a; backlog/backlog at SELECT a; backlog/failure at SELECT a; 2/cut connection`,
 			note: "message 2 is handled just as message 1 is, which gets the faults for both; this system has no SIGTERM, so that no shutdown is tried"},
+		{name: "a twin's cache", question: Requests, ref: program(3, nil, "SET k", ack), want: `
+			request 1/crash at SET k; request 1/failure at SET k; request 1/outage at SET k; request 2/failure at SET k; request 1/late answer at SET k`,
+			note: "request 2 is handled just as request 1 is, which gets the faults for both; request 3 is handled just as request 1 is, which gets the faults for both"},
 		{name: "a fixed port", question: Messages, ref: fixedPort, want: `
 			1/duplicate; 1/crash at UPDATE a; 1/failure at UPDATE a; 1/outage at UPDATE a; 1/crash at acknowledgement; 1/late answer at UPDATE a`,
 			note: `the program has the fixed port 8080, so that one process runs at a time. To avoid that, take its address from Process.Addr before Run. These races are left out: "duplicate race"`},

@@ -208,7 +208,7 @@ func (p planner) faults() (trials []*Trial) {
 			}
 			trials = append(trials, p.faulty(i, fault.Crash, name, when))
 		}
-		trials = append(trials, p.overtakings(i)...)
+		trials = slices.Concat(trials, p.overtakings(i), p.staleValues(i))
 	}
 	return trials
 }
@@ -247,6 +247,19 @@ func (p planner) faulty(i int, kind *fault.Kind, at, when string) *Trial {
 		t.Play = Request
 	}
 	return t
+}
+
+// staleValues fails each write of the first twin that no transaction covers. For the message before, that has left no value. Now it leaves an old one.
+func (p planner) staleValues(i int) (trials []*Trial) {
+	if p.twinOf(i) != i-1 {
+		return nil
+	}
+	for _, s := range targets(p.Works[i].Handler) {
+		if s.CommitsItself && s.IsAtomic && s.Lock == "" {
+			trials = append(trials, p.faulty(i, fault.Failure, s.Name, fmt.Sprintf(fault.Failure.When, s.Name)))
+		}
+	}
+	return trials
 }
 
 // lostAcks returns the acknowledgements for message i whose loss makes something come again, and is worth a run.

@@ -30,8 +30,8 @@ type served struct {
 	done    chan struct{}
 }
 
-// A Usage counts the connections of a link: all that it has served, the most at once, and those that came after Cut.
-type Usage struct{ Total, Peak, Late int }
+// A Usage counts the connections of a link: all that it has served, the most at once, those that came after Cut, and those that it has turned away after Sever.
+type Usage struct{ Total, Peak, Late, Refused int }
 
 // recentPorts holds those of the latest links. The pool of an earlier run may still dial one, and must not reach a later run there.
 var recentPorts struct {
@@ -85,6 +85,7 @@ func (l *Link) serve(ctx context.Context, conn net.Conn) {
 	}
 	if l.refusals > 0 {
 		l.refusals--
+		l.usage.Refused++
 		conn.Close()
 		return
 	}
@@ -126,7 +127,7 @@ func (l *Link) Cut() {
 
 // Sever closes all connections but the first own ones, and returns when the server has dealt with that.
 // As a server does that is not back yet, it turns away the first attempt to replace each, and then takes new ones.
-func (l *Link) Sever(own int) {
+func (l *Link) Sever(own int) (closed int) {
 	l.mu.Lock()
 	open := maps.Clone(l.open)
 	maps.DeleteFunc(open, func(_ net.Conn, s served) bool { return s.earlier < own })
@@ -138,6 +139,7 @@ func (l *Link) Sever(own int) {
 	for _, s := range open {
 		<-s.done
 	}
+	return len(open)
 }
 
 // Wait returns when the server has dealt with the connections that Cut has closed, and so has rolled back.

@@ -3,7 +3,7 @@
 //
 // Usage:
 //
-//	tills nats|amqp|kafka|relay|server|forwarder|fallback VARIANT ADDRESS DATABASE
+//	tills nats|amqp|kafka|relay|server|forwarder|fallback|announcer VARIANT ADDRESS DATABASE
 package main
 
 import (
@@ -27,7 +27,7 @@ var (
 
 func main() {
 	log.SetFlags(0)
-	map[string]func(){"nats": consumeNATS, "amqp": consumeAMQP, "kafka": consumeKafka, "relay": relay, "server": serve, "forwarder": forward, "fallback": fallBack}[role]()
+	map[string]func(){"nats": consumeNATS, "amqp": consumeAMQP, "kafka": consumeKafka, "relay": relay, "server": serve, "forwarder": forward, "fallback": fallBack, "announcer": announce}[role]()
 }
 
 type sale struct{ ID string }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/lib/pq"
+	amqp "github.com/rabbitmq/amqp091-go"
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
@@ -131,5 +132,28 @@ func fallBack() {
 		if body := string(must(io.ReadAll(r.Body))); send(body) != nil {
 			must(db.Exec(`INSERT INTO unsent VALUES ($1)`, body))
 		}
+	})))
+}
+
+// announce stores a sale, and then publishes it as well as it can. A slow loop reads its settings.
+func announce() {
+	go func() {
+		for range time.Tick(2500 * time.Millisecond) {
+			db.Exec(`SELECT FROM cursors`)
+		}
+	}()
+	ch := must(must(amqp.Dial(address)).Channel())
+	log.Fatal(http.ListenAndServe(os.Getenv("LISTEN"), http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		body := must(io.ReadAll(r.Body))
+		if store(body) != nil {
+			w.WriteHeader(http.StatusInternalServerError)
+			return
+		}
+		for variant == "right" && ch.IsClosed() {
+			if conn, err := amqp.Dial(address); err == nil {
+				ch = must(conn.Channel())
+			}
+		}
+		ch.Publish("", "sold", false, false, amqp.Publishing{Body: body})
 	})))
 }
