@@ -75,7 +75,7 @@ type Service[M any] struct {
 	// Each pattern must match a publish of the undisturbed run to Kafka, NATS or RabbitMQ.
 	StopAt []string
 
-	// Timeout limits each call of a function under test, by default to 30 seconds.
+	// Timeout limits each call of Setup or of a function under test, by default to 30 seconds.
 	// For a program it limits the time without progress, by default to 20 seconds,
 	// and a wrong result is final after a quarter of it.
 	Timeout time.Duration
@@ -93,6 +93,7 @@ type Service[M any] struct {
 //   - if two replicas get it, or get it and the next one, with one of them paused at each step;
 //   - if the process crashes before each step, or before its acknowledgement;
 //   - if each step fails once, or its server is down for several attempts;
+//   - if a deadlock rolls back a transaction in MySQL;
 //   - if a commit, publish or call takes effect, but returns an error;
 //   - if an HTTP request gets the status 429, or its answer is lost;
 //   - if a broker loses a publish that is unconfirmed or transient, or that none of the service's queues takes;
@@ -145,7 +146,7 @@ func (s Service[M]) Late(t *testing.T, messages ...M) {
 //	s.Accept("redelivery: stats.views too high", "the count may be a little high")
 //	s.Accept("crash, duplicate race: copies of mail", "a second mail is rare")
 //
-// The word "fault" stands for "crash", "failure", "outage", "rate limit" and "lost answer",
+// The word "fault" stands for "crash", "failure", "outage", "deadlock", "rate limit" and "lost answer",
 // and "redelivery" also for duplicates, their races and "overtaking". Everything else is still
 // checked. The test fails if no run needs the acceptance.
 //

@@ -17,7 +17,11 @@ type answer struct {
 }
 
 func failure(text string) *answer {
-	return &answer{step.Answer{HasFailed: true}, [][]byte{errorPacket(text)}}
+	return &answer{step.Answer{HasFailed: true}, [][]byte{errorPacket(errUnknown, "HY000", text)}}
+}
+
+func deadlock() *answer {
+	return &answer{step.Answer{HasFailed: true}, [][]byte{errorPacket(errDeadlock, "40001", "Deadlock found when trying to get lock; try restarting transaction")}}
 }
 
 // ask returns the answer to a request. After an error, the session is of no use.

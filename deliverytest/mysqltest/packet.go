@@ -88,8 +88,8 @@ func writePackets(to io.Writer, first byte, payloads ...[]byte) (next byte, err 
 	return next, w.Flush()
 }
 
-func errorPacket(text string) []byte {
-	return append(binary.LittleEndian.AppendUint16([]byte{errHeader}, uint16(errUnknown)), "#HY000"+text...)
+func errorPacket(code errorCode, state, text string) []byte {
+	return append(binary.LittleEndian.AppendUint16([]byte{errHeader}, uint16(code)), "#"+state+text...)
 }
 
 func okPacket(s status) []byte { return []byte{okHeader, 0, 0, byte(s), byte(s >> 8), 0, 0} }

@@ -16,7 +16,7 @@ import (
 // This file carries one connection through the proxy.
 //
 // A client waits for the answer to each request. The gate decides about one that executes a statement.
-// One that is to fail gets its error from the proxy, and so leaves its transaction open, as most errors of the server do.
+// One that is to fail gets its error from the proxy, and so leaves its transaction open, as each error of the server but a deadlock does.
 // One that is to be held before its commit is put into a transaction that the client does not see.
 // For an answer that is to be lost, and at the start of an outage, the connection is reset. The driver
 // has sent its request by then, so it reports an invalid connection, and database/sql does not try another.
@@ -44,6 +44,8 @@ type session struct {
 	prepared map[statementID]*request
 	// hasTableLocks is set after LOCK TABLES, whose effect a BEGIN would end.
 	hasTableLocks bool
+	// hasWritten reports whether its open transaction has.
+	hasWritten bool
 }
 
 // A statementID is the number of a prepared statement.
@@ -202,6 +204,8 @@ func (s *session) stepFor(r *request) step.Step {
 		})
 		described.CommitsItself, described.IsAtomic = e != noWrite, e == atomicWrite || s.hasTableLocks
 	}
+	described.MayLoseTx = s.hasWritten && !isAlone && described.Kind == step.Write
+	s.hasWritten = !described.IsControl() && (s.hasWritten && !isAlone || described.Kind == step.Write)
 	described.IsBesideTx = isAlone && s.proxy.has(func(other *session) bool { return other.proxy == s.proxy && other.isInTx.Load() })
 	return described
 }
@@ -225,7 +229,10 @@ func (s *session) execute(r *request, payload []byte) error {
 	case step.Hold:
 		return s.hold(r, payload, after)
 	case step.Fail:
-		a, err := s.fail(described.Kind, payload)
+		a, err := s.fail(payload, failure(step.InjectedFailure), described.Kind == step.Commit)
+		return s.finish(after, a, err)
+	case step.Deadlock:
+		a, err := s.fail(payload, deadlock(), true)
 		return s.finish(after, a, err)
 	}
 	a, err := s.run(r, payload)
@@ -249,15 +256,14 @@ func (s *session) run(r *request, payload []byte) (*answer, error) {
 	return s.ask(payload)
 }
 
-// fail returns the answer to a request that the server does not get.
-func (s *session) fail(kind step.Kind, payload []byte) (a *answer, err error) {
+// fail completes a, the answer to a request that the server does not get.
+func (s *session) fail(payload []byte, a *answer, rollsBack bool) (_ *answer, err error) {
 	if command(payload[0]) == comExecute { // the server may have got long values for it
 		_, err = s.ask(comResetStatement.with(string(payload[1:5])))
 	}
-	if kind == step.Commit && err == nil {
+	if rollsBack && err == nil {
 		_, err = s.ask(comQuery.with("ROLLBACK"))
 	}
-	a = failure(step.InjectedFailure)
 	a.IsInTx = s.status.has(inTransaction)
 	return a, err
 }

@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/jmoiron/sqlx"
@@ -25,7 +26,8 @@ import (
 var mysqlSample = []string{
 	"invoices right", "invoices marks-first",
 	"inbox", "checkOutside", "singleInsertWithoutKey", "ackOnFailure", "lostUpdate", "guardUnderLock", "guardWithoutLock", "outbox", "relayWithoutLock", "relayMarksFirst",
-	"a lease in whole seconds", "a gap that is locked", "an error that is ignored", "a deadlock that is retried", "a deadlock that is ignored", "sqlx without its check", "GORM without its check",
+	"a lease in whole seconds", "a gap that is locked", "an error that is ignored", "a deadlock that is retried", "a deadlock that is ignored",
+	"a transaction that is repeated", "a statement that is repeated", "sqlx without its check", "GORM without its check",
 }
 
 func TestMySQL(t *testing.T) {
@@ -68,6 +70,15 @@ func mysqlCases() []testCase {
 		{name: "a deadlock that is retried", only: race, test: messages(newService("", transfer(1)), first, toBob)},
 		{name: "a deadlock that is ignored", only: race, fails: "messages 1 and 2 at once, .*answers: Deadlock found", test: messages(newService("", transfer(2)), first, toBob)},
 
+		{name: "a transaction that is repeated", only: firstMessage + "^deadlock", test: messages(newService("", func(ctx context.Context, a *app, e event) error {
+			return afterDeadlock(func() error { return credit(ctx, a, e) })
+		}))},
+		{name: "a statement that is repeated", only: firstMessage + "^deadlock", fails: "UPDATE accounts is the victim of a deadlock, inbox lacks", test: messages(newService("", func(ctx context.Context, a *app, e event) error {
+			return a.once(ctx, e.ID, func(tx *sql.Tx) error {
+				return afterDeadlock(func() error { return run(ctx, tx, creditSQL, e.Account, e.Cents) })
+			})
+		}))},
+
 		{name: "a gap that is locked", only: duplicateRace, test: messages(newService("CREATE TABLE payments (id text)", insertUnlessSeen))},
 
 		{name: "a read after the lock", only: race, test: messages(newService("", readsSnapshot(false)), first, second)},
@@ -88,6 +99,15 @@ func mysqlCases() []testCase {
 		{name: "a lease in whole seconds", only: unlessLong(crash), test: requests(leaseInSeconds("changed < NOW() - INTERVAL 5 MINUTE"))},
 		{name: "a lease without an end", only: crash, fails: "events never gets", test: requests(leaseInSeconds("false"))},
 	}
+}
+
+// afterDeadlock calls f, and once more if the server says that.
+func afterDeadlock(f func() error) error {
+	err := f()
+	if err != nil && strings.HasPrefix(err.Error(), "Error 1213 (40001)") {
+		return f()
+	}
+	return err
 }
 
 func invoices(variant string) func(*testing.T) {

@@ -146,7 +146,7 @@ func operationCases() (cases []testCase) {
 		{"nats memory", cut, "does not subscribe to sales.*forgets the stream SALES"},
 		{"amqp idles", cut, "does not consume from a queue"},
 		{"amqp dials-once", cut, "does not consume from a queue"}, {"amqp dials-again", cut},
-		{"announcer stays-away", "request_2/^cut", `does not connect to RabbitMQ again.*Accept\("cut connection: stall"`}, {"announcer right", "request_2/^cut"},
+		{"announcer stays-away", "request_2/^cut", `does not try to connect to RabbitMQ again.*Accept\("cut connection: stall"`}, {"announcer right", "request_2/^cut"},
 		{"announcer with-loop", firstRequest + "^crash_at_publish", "crashes before publish sold, " + unsent},
 		{"kafka consumes-once", "message_2/^rebalance", "group rebalances before message 2, the program does not join its group again"},
 		{"kafka retries-unreadable", backlog + "^unreadable", "an unreadable message waits before message 1, the program does not commit"},

@@ -4,6 +4,7 @@ package command
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -69,6 +70,10 @@ func (b *Builder) Build(s Source) (Binary, error) {
 	switch info, err := os.Stat(s.Path); {
 	case err != nil:
 		return Binary{}, err
+	case !info.IsDir() && filepath.Ext(s.Path) == ".go":
+		return Binary{}, fmt.Errorf("%s is a file of source code. Pass the directory of its main package", s.Path)
+	case slices.ContainsFunc(s.Flags, func(flag string) bool { return strings.HasPrefix(strings.TrimLeft(flag, "-"), "overlay") }):
+		return Binary{}, errors.New("BuildFlags cannot have -overlay, since the test closes the program with one of its own")
 	case !info.IsDir() && !s.MayBeOpen:
 		return Binary{}, fmt.Errorf("%s is a binary, so nothing keeps it from the hosts in its configuration. Pass the directory of its main package, with any BuildFlags. %s", s.Path, setOpen)
 	case !info.IsDir():

@@ -165,6 +165,8 @@ func TestOpen(t *testing.T) {
 	}{
 		{Source{Path: must(os.Executable())}, "is a binary, so nothing keeps it from the hosts"},
 		{Source{Path: must(os.Executable()), MayBeOpen: true}, "closed: false, <nil>"},
+		{Source{Path: "build.go"}, "is a file of source code"},
+		{Source{Path: tagged, Flags: []string{"-overlay=o.json"}}, "cannot have -overlay"},
 		{Source{Path: tagged, MayBeOpen: true}, "build constraints exclude all"},
 		{Source{Path: tagged, Flags: tag}, "uses escape/tagged, whose C code can reach any host"},
 		{Source{Path: tagged, Flags: tag, MayBeOpen: true}, "closed: true, <nil>"},

@@ -162,7 +162,15 @@ func (r *run) checkTime(c *call, multiple time.Duration) error {
 		return r.giveUp(judge.Misuse, errOutdated.Error())
 	}
 	var s subject
-	r.locked(func() { s = r.subject })
+	var isOpening bool
+	r.locked(func() {
+		if s, isOpening = r.subject, r.isOpening; c.began.Before(r.opened) {
+			c.began = r.opened
+		}
+	})
+	if isOpening {
+		return nil
+	}
 	return s.checkTime(c, multiple)
 }
 

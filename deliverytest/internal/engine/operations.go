@@ -81,8 +81,14 @@ func (r *run) backlog(messages []int) ([]result.Result, error) {
 	return want, r.subject.settle(1, want)
 }
 
-// errEnough ends the wait for a program whose result is right, although it is not at rest.
-var errEnough = errors.New("the result is right")
+// errEnough ends the wait for a program whose verdict is known, although it is not at rest.
+var errEnough = errors.New("the verdict is known")
+
+// hasHarm reports whether the result so far is none of want, or cannot be read.
+func (r *run) hasHarm(want []result.Result) bool {
+	got, err := r.snapshot()
+	return err != nil || len(r.harms(want, got)) > 0
+}
 
 // poison ends once the good message has taken effect, since a program may go on trying the other.
 func (r *run) poison(messages []int) ([]result.Result, error) {
@@ -92,10 +98,7 @@ func (r *run) poison(messages []int) ([]result.Result, error) {
 		return nil, err
 	}
 	r.locked(r.fault.Begin)
-	r.isEnough = func() bool {
-		got, err := r.snapshot()
-		return err == nil && len(r.harms(want, got)) == 0
-	}
+	r.isEnough = func() bool { return !r.hasHarm(want) }
 	if _, err = r.subject.perform(w); err == nil {
 		err = r.subject.settle(0, want)
 	}
@@ -175,27 +178,40 @@ func (g *program) awaitRequest(p *Process, s step.Step) {
 // A publish that meets the broken connection has the harm of a failure. A program that does not even try to connect again has one of its own.
 func (r *run) reconnect(messages []int) ([]result.Result, error) {
 	var severed []*link
+	var overdue time.Time
+	// away returns a broker that the process has lost, and has not dialled since.
+	away := func() string {
+		for _, l := range severed {
+			if l.Usage().Refused == 0 && !r.current.is(idle.Ended) && slices.Contains(r.current.linksTo(isBroker), l) {
+				return l.product.Name
+			}
+		}
+		return ""
+	}
+	// A relay that keeps failing on its old connection seems to make progress.
+	r.isEnough = func() bool { return away() != "" && time.Now().After(overdue) && r.hasHarm(r.ref.after(messages[0])) }
 	want, err := r.afterChange(messages[0], func(l *link) (lost string, err error) {
 		if c, ok := l.Client.(step.Restarter); ok {
 			lost, err = c.Restart(l.own)
 		}
 		if l.Sever(l.own) > 0 {
-			severed = append(severed, l)
+			severed, overdue = append(severed, l), time.Now().Add(3*r.watch.Timeout)
 		}
 		return l.product.Name + " restarts" + lost, err
 	})
-	got, err := r.snapshotUnless(err)
-	if err != nil || len(r.harms(want, got)) == 0 {
+	switch r.isEnough = nil; {
+	case errors.Is(err, errEnough):
+		want = r.ref.after(messages[0])
+	case err != nil, !r.hasHarm(want):
 		return want, err
+	default: // no usual backoff is near this
+		overdue = time.Now().Add(r.watch.Timeout * 3 / 5)
 	}
-	limit := r.watch.Timeout * 3 / 5 // no usual backoff is near that
-	for deadline := time.Now().Add(limit); r.current.sleep(pollInterval); {
-		severed = slices.DeleteFunc(r.current.linksTo(func(l *link) bool { return slices.Contains(severed, l) }), func(l *link) bool { return l.Usage().Refused > 0 })
-		if len(severed) == 0 {
-			break
-		} else if time.Now().After(deadline) {
-			return nil, r.giveUp(judge.Stalled, fmt.Sprintf("the program does not connect to %s again within %v, and %s", severed[0].product.Name, limit, r.harms(want, got)[0].Text))
+	for name := away(); name != ""; name = away() {
+		if time.Now().After(overdue) {
+			return nil, r.giveUp(judge.Stalled, "the program does not try to connect to "+name+" again")
 		}
+		time.Sleep(pollInterval)
 	}
 	return want, r.err()
 }

@@ -52,6 +52,9 @@ type run struct {
 	// turn is the process whose steps may go on. In a race, rivals holds both.
 	turn   *Process
 	rivals []*Process
+	// isOpening is set while a server starts, and opened is the end of that. No call is charged for its time.
+	isOpening bool
+	opened    time.Time
 	// hasCrossed reports whether a process has made a step through another.
 	hasCrossed bool
 	// hasRelayed reports whether the relay of a function has done anything.

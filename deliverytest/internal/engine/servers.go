@@ -79,7 +79,9 @@ func (p *Process) link(product *step.Product) (_ *link, err error) {
 		l.server = r.open[key]
 	}
 	if l.server == nil {
-		if l.server, err = product.Open(); err != nil {
+		r.locked(func() { r.isOpening = true })
+		l.server, err = product.Open()
+		if r.locked(func() { r.isOpening, r.opened = false, time.Now() }); err != nil {
 			return nil, err
 		}
 		key.isStandby = p.IsStandby && !isStore(l)

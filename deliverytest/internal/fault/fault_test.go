@@ -27,13 +27,15 @@ var (
 
 // TestTable says which steps each row fits. Users store its name.
 func TestTable(t *testing.T) {
-	steps := []step.Step{insert, poll, publish, unconfirmed, transient, unrouted, fetch, send, reply}
+	second := step.Step{Kind: step.Write, Name: "UPDATE c", MayLoseTx: true}
+	steps := []step.Step{second, insert, poll, publish, unconfirmed, transient, unrouted, fetch, send, reply}
 	want := map[string][]step.Step{
-		"crash":           {insert, publish, unconfirmed, transient, unrouted, fetch, send, reply},
+		"crash":           {second, insert, publish, unconfirmed, transient, unrouted, fetch, send, reply},
 		"no confirmation": {unconfirmed},
-		"failure":         {insert, poll, publish, transient, unrouted, fetch, send},
-		"outage":          {insert, publish, transient, unrouted, fetch, send},
+		"failure":         {second, insert, poll, publish, transient, unrouted, fetch, send},
+		"outage":          {second, insert, publish, transient, unrouted, fetch, send},
 		"late answer":     {insert, publish, transient, unrouted},
+		"deadlock":        {second},
 		"rate limit":      {fetch, send},
 		"lost answer":     {reply},
 		"broker restart":  {transient},

@@ -4,7 +4,7 @@ package fault
 import "github.com/deliverylint/deliverylint/deliverytest/internal/step"
 
 // Table lists the faults that each step gets if they fit it, in the order of their trials.
-var Table = []*Kind{Crash, NoConfirmation, Failure, Outage, LateAnswer, RateLimit, LostAnswer, BrokerRestart, NoQueue}
+var Table = []*Kind{Crash, NoConfirmation, Failure, Outage, Deadlock, LateAnswer, RateLimit, LostAnswer, BrokerRestart, NoQueue}
 
 // The rows of [Table].
 var (
@@ -23,6 +23,10 @@ var (
 	Outage = &Kind{
 		Name: "outage", When: "%[2]s refuses each step from %[1]s on", Remark: "FAILS",
 		Fits: func(s step.Step) bool { return holdsWork(s) && canBeRefused(s) }, Before: step.Fail, Then: KeepFailing,
+	}
+	Deadlock = &Kind{
+		Name: "deadlock", When: "%[1]s is the victim of a deadlock", Remark: "meets a DEADLOCK, which rolls back its transaction",
+		Fits: func(s step.Step) bool { return s.MayLoseTx }, Before: step.Deadlock,
 	}
 	LateAnswer = &Kind{
 		Name: "late answer", When: "%[1]s takes effect, but its caller gets an error", Remark: "TAKES EFFECT, but its answer is lost",
@@ -109,5 +113,5 @@ func (k *Kind) IsRace() bool { return k == Pause || k == Lapse || k == Hold }
 
 // GivesError reports whether the code under test gets an error that it could ignore.
 func (k *Kind) GivesError() bool {
-	return k != nil && (k.Before == step.Fail || k.Before == step.Throttle || k.Before == step.Down || k.After == step.Fail)
+	return k != nil && (k.Before == step.Fail || k.Before == step.Throttle || k.Before == step.Down || k.Before == step.Deadlock || k.After == step.Fail)
 }

@@ -23,8 +23,8 @@ const (
 )
 
 var checksOf = map[string][]string{
-	anyFault:   {"crash", "failure", "outage", "rate limit", "lost answer"},
-	redelivery: {plan.DuplicateCheck, "late duplicate", "duplicate race", "crash", "failure", "outage", "rate limit", "lost answer", "overtaking"},
+	anyFault:   {"crash", "failure", "outage", "deadlock", "rate limit", "lost answer"},
+	redelivery: {plan.DuplicateCheck, "late duplicate", "duplicate race", "crash", "failure", "outage", "deadlock", "rate limit", "lost answer", "overtaking"},
 }
 
 // A harm is one thing that is wrong with an outcome. Unless it is a problem or a doubt, it is a difference.

@@ -16,6 +16,7 @@ const (
 	Lose             // the broker does not keep a publish, but reports success if it is asked
 	Misroute         // no queue takes a publish
 	Down             // as Fail, but a database ends the session, and those that hold anything
+	Deadlock         // as Fail, but with the error of that name, and the server rolls back its transaction
 	Throttle         // the client is told that it makes too many requests
 )
 

@@ -48,6 +48,8 @@ type Step struct {
 	CommitsItself, IsBesideTx, IsSchemaWork bool
 	// IsAtomic reports whether nothing can come between its start and its commit, so that it cannot be held.
 	IsAtomic bool
+	// MayLoseTx reports whether it follows a write in a transaction that a deadlock would undo, and another error would not.
+	MayLoseTx bool
 	// Lock names a lock with an expiry that it tries to take, or with Unlocks removes whoever holds it. Its client is a [Locker].
 	Lock    string
 	Unlocks bool
