@@ -31,8 +31,6 @@ package mysqltest
 import (
 	"database/sql"
 	"os"
-	"sync"
-	"sync/atomic"
 
 	"github.com/go-sql-driver/mysql"
 
@@ -41,27 +39,8 @@ import (
 
 // Database is the value for the field Database of a Service. Do not call it.
 func Database() *step.Database {
-	var opened atomic.Pointer[server]
-	openOnce := sync.OnceValues(open)
-	p := &step.Database{URL: urlOf, Connect: connectForSetup}
-	p.Name, p.Port, p.Open = "the database", 3306, func() (step.Server, error) {
-		s, err := openOnce()
-		if err != nil {
-			return nil, err
-		}
-		opened.Store(s)
-		d, err := s.create("")
-		if err != nil {
-			return nil, err
-		}
-		return d, nil
-	}
-	p.Close = func() error {
-		if s := opened.Load(); s != nil {
-			return s.close()
-		}
-		return nil
-	}
+	p := &step.Database{Product: step.Product{Port: 3306}, URL: urlOf, Connect: connectForSetup}
+	step.OnServer(p, open, func(s *server) (step.Server, error) { return s.create("") }, (*server).close)
 	if config, err := parse(os.Getenv(variable)); err == nil {
 		p.Password = config.Passwd
 	}

@@ -35,27 +35,8 @@ and set ` + Variable + `=postgres://postgres:test@127.0.0.1:5433/postgres`
 
 // New returns what gives the runs of one test their databases. It looks for PostgreSQL only when the first is needed.
 func New() *step.Database {
-	var opened atomic.Pointer[server]
-	openOnce := sync.OnceValues(open)
-	p := &step.Database{URL: urlOf, Connect: connect}
-	p.Name, p.Port, p.Open = "the database", 5432, func() (step.Server, error) {
-		s, err := openOnce()
-		if err != nil {
-			return nil, err
-		}
-		opened.Store(s)
-		d, err := s.create("")
-		if err != nil {
-			return nil, err
-		}
-		return d, nil
-	}
-	p.Close = func() error {
-		if s := opened.Load(); s != nil {
-			return s.close()
-		}
-		return nil
-	}
+	p := &step.Database{Product: step.Product{Port: 5432}, URL: urlOf, Connect: connect}
+	step.OnServer(p, open, func(s *server) (step.Server, error) { return s.create("") }, (*server).close)
 	if s, err := parse(os.Getenv(Variable)); err == nil {
 		p.Password, _ = s.url.User.Password()
 	}

@@ -5,6 +5,8 @@ import (
 	"database/sql"
 	"net"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"time"
 	"unicode"
 	"unicode/utf8"
@@ -30,6 +32,26 @@ type Database struct {
 	Password string
 	// Close waits until the stores that were closed are gone.
 	Close func() error
+}
+
+// OnServer sets the Name, Open and Close of d. It connects to a server only when a run first needs a database, which create then makes there.
+func OnServer[S any](d *Database, connect func() (*S, error), create func(*S) (Server, error), close func(*S) error) {
+	var connected atomic.Pointer[S]
+	connect = sync.OnceValues(connect)
+	d.Name, d.Open = "the database", func() (Server, error) {
+		s, err := connect()
+		if err != nil {
+			return nil, err
+		}
+		connected.Store(s)
+		return create(s)
+	}
+	d.Close = func() error {
+		if s := connected.Load(); s != nil {
+			return close(s)
+		}
+		return nil
+	}
 }
 
 // A Server is empty at first, and nothing but its run uses it. It may also be a [Store], a [Parker] or a [Diagnoser].
