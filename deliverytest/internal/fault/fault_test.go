@@ -105,13 +105,19 @@ func TestOutageStaysInItsWork(t *testing.T) {
 
 func TestOutageUsesUpDeliveries(t *testing.T) {
 	for _, test := range []struct {
-		pause       time.Duration
+		// The first ten pauses are longer by load.
+		pause, load time.Duration
 		limit, want int
-	}{{time.Millisecond, 20, 22}, {time.Second, 20, 3}, {time.Millisecond, 0, 3}, {time.Millisecond, 1 << 30, 3}} {
+	}{
+		{time.Millisecond, 0, 20, 22}, {time.Second, 0, 20, 3}, {time.Millisecond, 0, 0, 3}, {time.Millisecond, 0, 1 << 30, 3},
+		{time.Second / 4, time.Second / 2, 20, 22}, {time.Second * 3 / 4, 0, 20, 14},
+	} {
 		f, w, now := &State{Fault: Fault{Kind: Outage, Step: "INSERT a"}, Attempts: 3}, step.NewWork(0, false), time.Unix(100, 0)
 		for effect := f.Meet(w, insert, now); effect.GivesError(); effect = f.Meet(w, insert, now) {
 			f.Requeued(test.limit)
-			now = now.Add(test.pause)
+			if now = now.Add(test.pause); f.Refusals.Max() <= 10 {
+				now = now.Add(test.load)
+			}
 		}
 		if got := f.Refusals.Max(); got != test.want {
 			t.Errorf("%+v: it lasts for %d attempts", test, got)

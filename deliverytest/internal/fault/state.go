@@ -136,8 +136,12 @@ func (f *State) refuse(s step.Step, now time.Time) {
 const briefOutage, highestLimit = 10 * time.Second, 100
 
 // usesUpDeliveries reports whether an outage must go on, since the service tries so fast that a brief one would reach the limit of its broker.
+// A busy machine can make its first attempts slow. So in doubt, the outage also goes on to see more of them, while many deliveries are left.
 func (f *State) usesUpDeliveries() bool {
-	return f.requeues > 0 && f.requeues <= f.limit && f.limit <= highestLimit && f.shortest*time.Duration(f.limit) < briefOutage
+	const mostSeen = 15
+	isFast := f.shortest*time.Duration(f.limit) < briefOutage
+	mayBeFast := f.shortest < time.Second && f.requeues < min(mostSeen, f.limit*2/3)
+	return f.requeues > 0 && f.requeues <= f.limit && f.limit <= highestLimit && (isFast || mayBeFast)
 }
 
 // Requeued is told that a message is to come again at once, and after how many deliveries its broker drops it.
