@@ -230,6 +230,7 @@ func (x *connection) acknowledge(o operation) error {
 			var asked natsd.ConsumerNakOptions
 			json.Unmarshal([]byte(rest), &asked) // any other form counts as no wait
 			x.skip(asked.Delay)
+			x.gate.Requeued(0)
 			o.raw = []byte("PUB " + strings.Join(o.args, " ") + " " + strconv.Itoa(len(delay)) + "\r\n" + delay + "\r\n")
 		} else if limit := x.limitOf(o.args[0]); limit > 0 {
 			x.gate.Requeued(limit)

@@ -164,6 +164,7 @@ func operationCases() (cases []testCase) {
 		{"nats shared", backlog + "^backlog", lost},
 		{"nats no-pause", outage, lost},
 		{"amqp no-pause", outage, lost},
+		{"nats sleeps", outage}, {"nats delays-later", outage},
 		{"forwarder right", late}, {"forwarder with-id", late},
 		{"forwarder no-id", late, "the topic sold gets a second copy"},
 		{"server right", firstRequest + "^first_start"},

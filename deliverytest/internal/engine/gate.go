@@ -48,7 +48,9 @@ func (g gate) Note(text string) {
 	})
 }
 
-func (g gate) Requeued(limit int) { g.run.locked(func() { g.run.fault.Requeued(limit) }) }
+func (g gate) Requeued(limit int) {
+	g.run.locked(func() { g.run.fault.Requeued(limit, time.Now()) })
+}
 
 // actor returns the process whose code has made a request through p.
 func (r *run) actor(p *Process) *Process {

@@ -5,6 +5,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/deliverylint/deliverylint/deliverytest/internal/fault"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/judge"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/plan"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/result"
@@ -17,15 +18,16 @@ type playing struct {
 	judge.Outcome
 	got       result.Result
 	allowance *judge.Allowance
-	// hasSequel is that of the fault, and hasRelayed reports whether the relay of a function has done anything.
-	hasSequel, hasRelayed bool
-	ended                 time.Time
+	// fault is as the run has left it, and hasRelayed reports whether the relay of a function has done anything.
+	fault      fault.State
+	hasRelayed bool
+	ended      time.Time
 }
 
 // play returns nil if the trial would only repeat another.
 func (t *Test) play(trial *plan.Trial) *playing {
 	if trial.Shorter != nil {
-		if once := t.played[trial.Shorter](); once.Err == nil && !once.hasSequel {
+		if once := t.played[trial.Shorter](); once.Err == nil && !once.fault.HasSequel {
 			return nil
 		}
 	}
@@ -46,7 +48,7 @@ func (t *Test) play(trial *plan.Trial) *playing {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	o.Story, o.hasSequel, o.hasRelayed, o.IsSwallowed, o.IsStranded = r.story, r.fault.HasSequel, r.hasRelayed, r.fault.IsSwallowed(), r.watch.IsStranded
+	o.Story, o.fault, o.hasRelayed, o.IsSwallowed, o.IsStranded = r.story, r.fault, r.hasRelayed, r.fault.IsSwallowed(), r.watch.IsStranded
 	switch {
 	case err != nil, r.fault.Kind == nil, r.fault.IsHit():
 	case r.fault.IsOptional:
@@ -62,6 +64,9 @@ func (t *Test) Outcome(trial *plan.Trial) (*judge.Outcome, error) {
 	o := t.played[trial]()
 	if o == nil {
 		return nil, nil
+	}
+	if o.Err == nil && o.fault.HasEndedByTime() {
+		o = t.playAlone(trial)
 	}
 	if t.isRelayIdle = t.isRelayIdle && !o.hasRelayed; o.Err != nil {
 		return &o.Outcome, nil

@@ -96,3 +96,11 @@ func (t *Test) playAhead(trials []*plan.Trial) {
 		}()
 	}
 }
+
+// playAlone plays a trial again when all others have ended, and lets no other test of the binary make a run meanwhile.
+func (t *Test) playAlone(trial *plan.Trial) *playing {
+	t.workers.Wait()
+	defer func(usual int) { t.share = usual }(t.share)
+	t.share = capacity
+	return t.play(trial)
+}

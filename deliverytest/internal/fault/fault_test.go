@@ -104,23 +104,34 @@ func TestOutageStaysInItsWork(t *testing.T) {
 }
 
 func TestOutageUsesUpDeliveries(t *testing.T) {
+	const ms = time.Millisecond
+	each := func(d time.Duration) func(int) time.Duration { return func(int) time.Duration { return d } }
 	for _, test := range []struct {
-		// The first ten pauses are longer by load.
-		pause, load time.Duration
-		limit, want int
+		name  string
+		pause func(attempt int) time.Duration
+		// The consumer sends its message back after each of the first requeues attempts.
+		requeues, limit    int
+		isLost, endsByTime bool
 	}{
-		{time.Millisecond, 0, 20, 22}, {time.Second, 0, 20, 3}, {time.Millisecond, 0, 0, 3}, {time.Millisecond, 0, 1 << 30, 3},
-		{time.Second / 4, time.Second / 2, 20, 22}, {time.Second * 3 / 4, 0, 20, 14},
+		{"no pause", each(ms), 99, 20, true, false},
+		{"short pause", each(400 * ms), 99, 20, true, false},
+		{"pause", each(time.Second), 99, 20, false, true},
+		{"long pause", each(5 * time.Second), 99, 20, false, true},
+		{"growing pause", func(n int) time.Duration { return 10 * ms << n }, 99, 20, false, true},
+		{"busy machine", func(n int) time.Duration { return 300*ms + time.Duration(n%3)*600*ms }, 99, 20, true, false},
+		{"then in place", each(100 * ms), 2, 20, false, true},
+		{"no limit", each(ms), 99, 0, false, false},
+		{"high limit", each(ms), 99, 1 << 30, false, false},
 	} {
 		f, w, now := &State{Fault: Fault{Kind: Outage, Step: "INSERT a"}, Attempts: 3}, step.NewWork(0, false), time.Unix(100, 0)
 		for effect := f.Meet(w, insert, now); effect.GivesError(); effect = f.Meet(w, insert, now) {
-			f.Requeued(test.limit)
-			if now = now.Add(test.pause); f.Refusals.Max() <= 10 {
-				now = now.Add(test.load)
+			if f.Refusals.Max() <= test.requeues {
+				f.Requeued(test.limit, now)
 			}
+			now = now.Add(test.pause(f.Refusals.Max()))
 		}
-		if got := f.Refusals.Max(); got != test.want {
-			t.Errorf("%+v: it lasts for %d attempts", test, got)
+		if isLost := test.limit > 0 && min(f.Refusals.Max(), test.requeues) >= test.limit; isLost != test.isLost || f.HasEndedByTime() != test.endsByTime {
+			t.Errorf("%s: it lasts for %d attempts, and HasEndedByTime is %v", test.name, f.Refusals.Max(), f.HasEndedByTime())
 		}
 	}
 }

@@ -1,7 +1,6 @@
 package fault
 
 import (
-	"cmp"
 	"fmt"
 	"time"
 
@@ -51,10 +50,7 @@ type State struct {
 	// HasFailedFirst reports whether the step FailsFirst has done so.
 	HasFailedFirst bool
 
-	// shortest is the least time between two failures. limit is the number of deliveries
-	// after which a broker drops the message, and requeues how often it was sent back without a delay.
-	shortest        time.Duration
-	limit, requeues int
+	deliveries deliveries
 
 	work                          *step.Work
 	server                        string
@@ -123,33 +119,32 @@ func (f *State) refuse(s step.Step, now time.Time) {
 	if isFirst {
 		f.Refusals = step.Counts{}
 	} else {
-		f.Backoff, f.shortest = max(f.Backoff, now.Sub(f.refused)), min(cmp.Or(f.shortest, time.Hour), max(1, now.Sub(f.refused)))
+		f.Backoff = max(f.Backoff, now.Sub(f.refused))
 	}
 	f.Refusals[s.Name]++
 	f.refused = now
-	if !isFirst && f.Refusals[s.Name] >= f.Attempts && !f.usesUpDeliveries() {
+	if !isFirst {
+		f.endIfDue(now)
+	}
+}
+
+// endIfDue ends an outage that has had its attempts, unless those are so quick that the broker's limit is at stake.
+func (f *State) endIfDue(now time.Time) {
+	if f.Refusals.Max() >= f.Attempts && f.deliveries.outlast(now) {
 		f.Phase = Over
 	}
 }
 
-// briefOutage is the length of one that each service should outlast, and highestLimit the most deliveries that a run waits for.
-const briefOutage, highestLimit = 10 * time.Second, 100
-
-// usesUpDeliveries reports whether an outage must go on, since the service tries so fast that a brief one would reach the limit of its broker.
-// A busy machine can make its first attempts slow. So in doubt, the outage also goes on to see more of them, while many deliveries are left.
-func (f *State) usesUpDeliveries() bool {
-	const mostSeen = 15
-	isFast := f.shortest*time.Duration(f.limit) < briefOutage
-	mayBeFast := f.shortest < time.Second && f.requeues < min(mostSeen, f.limit*2/3)
-	return f.requeues > 0 && f.requeues <= f.limit && f.limit <= highestLimit && (isFast || mayBeFast)
-}
-
-// Requeued is told that a message is to come again at once, and after how many deliveries its broker drops it.
-func (f *State) Requeued(limit int) {
+// Requeued implements that of [step.Gate].
+func (f *State) Requeued(limit int, now time.Time) {
 	if f.IsDown() {
-		f.limit, f.requeues = limit, f.requeues+1
+		f.deliveries.add(limit, now)
+		f.endIfDue(now)
 	}
 }
+
+// HasEndedByTime reports whether an outage has ended because the consumer seemed to pause, so that a quicker machine might have lost the message.
+func (f *State) HasEndedByTime() bool { return f.Phase == Over && f.deliveries.areLimited() }
 
 // Begin starts a fault that has no step.
 func (f *State) Begin() { f.Phase = Active }

@@ -26,7 +26,7 @@ type Gate interface {
 	Before(s Step) (v Verdict, after After)
 	// Note is told of anything else that happens to a message, such as "requeues it".
 	Note(text string)
-	// Requeued is told that a message is to come again at once, and that its broker drops it after the given number of deliveries.
+	// Requeued is told that a message is to come again, and after how many deliveries its broker drops it. That limit is 0 if it comes after a delay.
 	Requeued(limit int)
 	// Refuse is told of a request that the proxy cannot serve.
 	Refuse(why string)

@@ -113,7 +113,10 @@ func answer(m jetstream.Msg, err error) {
 	switch {
 	case err == nil, running.Err() != nil && variant == "drops-cancelled":
 		m.Ack()
-	case variant == "no-pause", variant == "bulk-only":
+	case variant == "sleeps":
+		time.Sleep(1500 * time.Millisecond)
+		fallthrough
+	case variant == "no-pause", variant == "bulk-only", variant == "delays-later" && must(m.Metadata()).NumDelivered < 3:
 		m.Nak()
 	default:
 		m.NakWithDelay(time.Minute)
