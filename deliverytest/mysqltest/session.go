@@ -221,7 +221,7 @@ func (s *session) execute(r *request, payload []byte) error {
 		after(step.Answer{HasFailed: true})
 		s.proxy.has(func(other *session) bool {
 			if other == s || other.proxy == s.proxy && other.holdsState.Load() {
-				other.reset()
+				step.Reset(other.socket)
 			}
 			return false
 		})
@@ -299,16 +299,8 @@ func (s *session) finish(after step.After, a *answer, err error) error {
 		return err
 	}
 	if after(a.Answer) != step.Pass {
-		s.reset()
+		step.Reset(s.socket)
 		return net.ErrClosed
 	}
 	return s.reply(a)
-}
-
-// reset ends the connection as a broken network does.
-func (s *session) reset() {
-	if tcp, ok := s.socket.(*net.TCPConn); ok {
-		tcp.SetLinger(0)
-	}
-	s.socket.Close()
 }

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/deliverylint/deliverylint/deliverytest/internal/result"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
 )
 
@@ -44,7 +45,7 @@ func TestRows(t *testing.T) {
 		rows := rowsOf(t, d)
 		for i, c := range cases {
 			if c.dataType == "json" && d.server.flavor == mariaDB { // it is a text there, which the result reads alike
-				c.want = jsonString(c.want)
+				c.want = result.Quote(c.want)
 			}
 			if got := rows[fmt.Sprint("t", i)]; !slices.Equal(got, []string{`{"V": ` + c.want + "}"}) || !json.Valid([]byte(got[0])) {
 				t.Errorf("%s of the type %s is %s, want %s", c.value, c.dataType, got, c.want)

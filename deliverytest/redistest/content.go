@@ -1,7 +1,6 @@
 package redistest
 
 import (
-	"encoding/hex"
 	"encoding/json"
 	"fmt"
 	"math"
@@ -10,7 +9,6 @@ import (
 	"strconv"
 	"strings"
 	"time"
-	"unicode/utf8"
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/result"
 )
@@ -58,7 +56,7 @@ func contentsOf(keys []key, reply value, sent time.Time) (map[key]content, error
 		typeName, left, data := reply.items[i].items[0].text, reply.items[i].items[1].text, reply.items[i].items[2]
 		var c content
 		if typeName != "none" {
-			row := map[string]any{"key": textOf(k.name), "value": jsonOf(typeName, data)}
+			row := map[string]any{"key": result.TextOf([]byte(k.name)), "value": jsonOf(typeName, data)}
 			if ms, _ := strconv.ParseInt(left, 10, 64); ms >= 0 {
 				row[result.ExpiresField] = true
 				c.deadline = sent.Add(time.Duration(min(ms, math.MaxInt64/int64(time.Millisecond))) * time.Millisecond)
@@ -99,7 +97,7 @@ func jsonOf(typeName string, data value) any {
 		}
 		return entries
 	default: // the type of a module
-		return textOf(data.text)
+		return result.TextOf([]byte(data.text))
 	}
 }
 
@@ -113,7 +111,7 @@ func listOf(texts []string) (list []any) {
 func objectOf(pairs []string, convert func(string) any) map[string]any {
 	object := map[string]any{}
 	for i := 0; i+1 < len(pairs); i += 2 {
-		object[textOf(pairs[i])] = convert(pairs[i+1])
+		object[result.TextOf([]byte(pairs[i]))] = convert(pairs[i+1])
 	}
 	return object
 }
@@ -125,7 +123,7 @@ func scalarOf(text string) any {
 	if number.MatchString(text) {
 		return json.Number(text)
 	}
-	return textOf(text)
+	return result.TextOf([]byte(text))
 }
 
 // scoreOf evens out the number of digits, which differs between versions.
@@ -134,13 +132,6 @@ func scoreOf(text string) any {
 		return score
 	}
 	return text
-}
-
-func textOf(raw string) string {
-	if utf8.ValidString(raw) {
-		return raw
-	}
-	return `\x` + hex.EncodeToString([]byte(raw))
 }
 
 // withoutCachedCount clears the part of a HyperLogLog that a read changes.

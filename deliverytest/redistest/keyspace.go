@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strconv"
 	"time"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/result"
 )
 
 // source starts the names of the tables in a result.
@@ -140,7 +142,7 @@ func (s keyspace) record(c *client, r request, did effect, contents map[key]cont
 	}
 	for _, m := range did.messages {
 		name := source + "published:" + naming.family(key{name: m.channel})
-		s.published[name] = append(s.published[name], encode(map[string]any{"channel": textOf(m.channel), "value": scalarOf(m.body)}))
+		s.published[name] = append(s.published[name], encode(map[string]any{"channel": result.TextOf([]byte(m.channel)), "value": scalarOf(m.body)}))
 	}
 }
 

@@ -63,7 +63,7 @@ func (r request) step(n *naming) step.Step {
 	var texts, shapes []string
 	for _, c := range r.commands {
 		if c.role != housekeeping {
-			texts = append(texts, c.describe(func(k key) string { return textOf(k.name) }))
+			texts = append(texts, c.describe(func(k key) string { return result.TextOf([]byte(k.name)) }))
 			shapes = append(shapes, c.describe(n.family))
 		}
 	}

@@ -251,7 +251,7 @@ func (s *session) send(request []byte, sql string) error {
 		}
 		s.proxy.has(func(other *session) bool {
 			if other == s || other.proxy == s.proxy && other.holdsState.Load() {
-				other.reset()
+				step.Reset(other.socket)
 			}
 			return false
 		})
@@ -268,14 +268,6 @@ func (s *session) send(request []byte, sql string) error {
 
 // lasting matches the statements whose effect ends with their session.
 var lasting = regexp.MustCompile(`(?i)^\s*LISTEN\b|\bpg_(?:try_)?advisory_lock`)
-
-// reset ends the connection as a broken network does.
-func (s *session) reset() {
-	if tcp, ok := s.socket.(*net.TCPConn); ok {
-		tcp.SetLinger(0)
-	}
-	s.socket.Close()
-}
 
 // housekeeping tells the gate of a request that is no statement.
 func (s *session) housekeeping() step.After {
@@ -363,7 +355,7 @@ func (s *session) carryAnswers(from *bufio.Reader) string {
 			s.isInTx.Store(m[5] != 'I')
 			isReady, answer.IsInTx = true, m[5] != 'I' && !isHidden
 			if s.answered(answer) != step.Pass {
-				s.reset()
+				step.Reset(s.socket)
 			}
 			answer = step.Answer{}
 		}

@@ -61,7 +61,7 @@ func protobufFields(body []byte) Row {
 		if counts[f.number]++; counts[f.number] > 1 {
 			name += "." + strconv.Itoa(counts[f.number]-1)
 		}
-		if row[name] = quote(textOf(f.content)); f.content == nil {
+		if row[name] = Quote(TextOf(f.content)); f.content == nil {
 			row[name] = strconv.FormatUint(f.value, 10)
 		}
 	}

@@ -169,5 +169,5 @@ func (c calendar) blur(literal string) string {
 	if !isBlurred {
 		return literal
 	}
-	return quote(text)
+	return Quote(text)
 }

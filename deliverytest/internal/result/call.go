@@ -23,7 +23,7 @@ func RequestRow(url map[string]string, body []byte) Row {
 		row = Envelope("", "", nil, body).unfolded()
 	}
 	for name, value := range url {
-		row[name] = quote(textOf([]byte(value)))
+		row[name] = Quote(TextOf([]byte(value)))
 	}
 	return row
 }
@@ -43,7 +43,7 @@ func Calls(requests []Request, messages []string, tables map[string][]string) (e
 			}
 			for name, literal := range row {
 				if value := unquote(literal); value == text || len(text) >= ShortestSecret && strings.Contains(value, text) {
-					row[name] = quote(strings.ReplaceAll(value, text, Hidden))
+					row[name] = Quote(strings.ReplaceAll(value, text, Hidden))
 				}
 			}
 		}

@@ -71,7 +71,7 @@ func (f *File) Encode() []byte {
 		}
 		var sources []string
 		for _, source := range sortedKeys(rows) {
-			sources = append(sources, "\n\t\t"+quote(source)+": [\n\t\t\t"+strings.Join(rows[source], ",\n\t\t\t")+"\n\t\t]")
+			sources = append(sources, "\n\t\t"+Quote(source)+": [\n\t\t\t"+strings.Join(rows[source], ",\n\t\t\t")+"\n\t\t]")
 		}
 		if len(sources) == 0 {
 			return "{}"
@@ -80,7 +80,7 @@ func (f *File) Encode() []byte {
 	}
 	var unchanged []string
 	for _, table := range f.unchanged {
-		unchanged = append(unchanged, quote(table))
+		unchanged = append(unchanged, Quote(table))
 	}
 	return fmt.Appendf(nil, "{\n\t\"version\": %d,\n\t\"recorded\": [%q, %q, %q],\n\t\"written\": %s,\n\t\"deleted\": %s,\n\t\"unchanged\": [%s]\n}\n",
 		f.Version, f.recorded.Epoch.Format(time.RFC3339), f.recorded.Began.Format(time.RFC3339), f.recorded.Ended.Format(time.RFC3339),
@@ -126,7 +126,7 @@ func Decode(name string, data []byte) (*File, error) {
 				row := Row{}
 				for name, literal := range fields {
 					if row[name] = string(literal); literal[0] == '"' {
-						row[name] = quote(unquote(row[name]))
+						row[name] = Quote(unquote(row[name]))
 					} else if literal[0] == '{' || literal[0] == '[' {
 						row[name] = strings.Join(strings.Fields(row[name]), "")
 					}

@@ -163,7 +163,7 @@ func describeMisplaced(missing, extra Result) []Difference {
 		j := slices.IndexFunc(bare, func(other Entry) bool { return other.key() == e.key() })
 		for _, name := range sortedKeys(e.Row) {
 			if field := e.Source + "." + name; j >= 0 && missing[i].Row[name] != extra[j].Row[name] {
-				isHome := e.Row[name] == quote("<new "+field+">")
+				isHome := e.Row[name] == Quote("<new "+field+">")
 				byHome[isHome] = append(byHome[isHome], Difference{
 					Kind: Changed, Source: e.Source, Field: name, Name: field, Text: fmt.Sprintf("%s has the ID of another row than it should, in %s", field, Short(e.Row.String())),
 				})

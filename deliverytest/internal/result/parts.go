@@ -80,7 +80,7 @@ func render(rows []row, maskOf func(*part) string) (r Result) {
 			case literal[0] != '"' && !strings.Contains(text, "<"):
 				return text
 			}
-			return quote(text)
+			return Quote(text)
 		})...)
 	}
 	return r

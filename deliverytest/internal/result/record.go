@@ -210,8 +210,8 @@ func (x Recorder) translate(f *File, want, r Result, clock Clock) (stored, got R
 	}
 	got = x.hidden(render(rows, ownMask)).rewrite(func(e Entry, name string) string {
 		s := byField[e.Source+"."+name]
-		if _, isStored := s[e.Row[name]]; !isStored && !e.IsRemoved && s[quote(anyAmount)].Row != nil && number.MatchString(e.Row[name]) {
-			return quote(anyAmount)
+		if _, isStored := s[e.Row[name]]; !isStored && !e.IsRemoved && s[Quote(anyAmount)].Row != nil && number.MatchString(e.Row[name]) {
+			return Quote(anyAmount)
 		}
 		return c.blur(e.Row[name])
 	})

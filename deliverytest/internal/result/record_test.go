@@ -77,7 +77,7 @@ func TestFileHolds(t *testing.T) {
 		"a date in HTTP":     {format(time.RFC1123, 0, 0, 0), fixed("")},
 	} {
 		of := func(value f, at time.Time) execution {
-			return execution{at: at.Add(time.Microsecond), runs: func(_ int, now time.Time) Result { return one(quote(value(now))) }}
+			return execution{at: at.Add(time.Microsecond), runs: func(_ int, now time.Time) Result { return one(Quote(value(now))) }}
 		}
 		east := time.FixedZone("UTC", 7*3600)
 		file := of(test.right, start.In(east)).record()

@@ -77,7 +77,7 @@ func (s Seed) Changes(tables map[string][]string) (changes Result) {
 // Message returns the row for the body of a message.
 func Message(body any) (Row, error) {
 	if raw, ok := body.([]byte); ok {
-		body = textOf(raw)
+		body = TextOf(raw)
 	}
 	encoded, err := json.Marshal(body)
 	return rowForm{folds: true}.read("body", encoded), err
@@ -112,11 +112,11 @@ const ExpiresField = "(expires)"
 func Envelope(key, id string, headers map[string]string, body []byte) Row {
 	row := protobufFields(body)
 	if row == nil {
-		row = rowForm{folds: true}.read("body", []byte(quote(textOf(body))))
+		row = rowForm{folds: true}.read("body", []byte(Quote(TextOf(body))))
 	}
 	add := func(name, value string) {
 		if value != "" {
-			row[name] = quote(textOf([]byte(value)))
+			row[name] = Quote(TextOf([]byte(value)))
 		}
 	}
 	add(keyField, key)
@@ -157,12 +157,12 @@ func (r Row) add(name string, value json.RawMessage, form rowForm) {
 	case value[0] == '"' && json.Unmarshal(value, &text) == nil:
 		text, encoding := decode(text)
 		if !isDocument(text) {
-			r[name] = quote(text)
+			r[name] = Quote(text)
 			return
 		}
 		// Readers do not notice whether a whole body or column is text or bytes.
 		if r.add(name, []byte(text), form); encoding == "base64" || strings.Contains(name, ".") || name != "" && !form.isTable {
-			r[below(encodingField)] = quote(encoding)
+			r[below(encodingField)] = Quote(encoding)
 		}
 	default:
 		r[name] = string(value)
@@ -189,7 +189,7 @@ func partsIn(value json.RawMessage) (names func(int) string, parts []json.RawMes
 func decode(text string) (decoded, encoding string) {
 	if digits, ok := strings.CutPrefix(text, `\x`); ok {
 		if raw, err := hex.DecodeString(digits); err == nil {
-			return textOf(raw), "hex"
+			return TextOf(raw), "hex"
 		}
 	}
 	if strings.HasPrefix(text, "eyJ") {
@@ -200,7 +200,8 @@ func decode(text string) (decoded, encoding string) {
 	return text, "string"
 }
 
-func textOf(raw []byte) string {
+// TextOf returns raw, or its hexadecimal form if it is no text.
+func TextOf(raw []byte) string {
 	if utf8.Valid(raw) {
 		return string(raw)
 	}
@@ -211,8 +212,8 @@ func isDocument(text string) bool {
 	return (strings.HasPrefix(text, "{") || strings.HasPrefix(text, "[")) && json.Valid([]byte(text))
 }
 
-// quote returns the JSON of text, without the escapes that HTML needs.
-func quote(text string) string {
+// Quote returns the JSON of text, without the escapes that HTML needs.
+func Quote(text string) string {
 	var b strings.Builder
 	encoder := json.NewEncoder(&b)
 	encoder.SetEscapeHTML(false)
@@ -237,7 +238,7 @@ func isBlank(literal string) bool {
 func (r Row) String() string {
 	var fields, headers []string
 	for _, name := range sortedKeys(r) {
-		if text := quote(name) + ": " + r[name]; strings.HasPrefix(name, headerPrefix) {
+		if text := Quote(name) + ": " + r[name]; strings.HasPrefix(name, headerPrefix) {
 			headers = append(headers, text)
 		} else {
 			fields = append(fields, text)

@@ -48,7 +48,7 @@ func SecretsIn(text string) (secrets []string) {
 // IsKnown reports whether text is a word in one of the messages, or a whole value in a table.
 // Its shape does not tell a secret from an ID, but such an origin does.
 func IsKnown(text string, messages []string, tables map[string][]string) bool {
-	literal := quote(text)
+	literal := Quote(text)
 	for _, rows := range tables {
 		if slices.ContainsFunc(rows, func(row string) bool { return strings.Contains(row, literal) }) {
 			return true

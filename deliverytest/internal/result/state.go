@@ -24,7 +24,7 @@ func Parts(source string, state any) (parts Result, err error) {
 		list = append(list, encoded)
 	}
 	for key, value := range byKey {
-		list = append(list, []byte(`{"key":`+quote(key)+`,"value":`+string(value)+"}"))
+		list = append(list, []byte(`{"key":`+Quote(key)+`,"value":`+string(value)+"}"))
 	}
 	for _, part := range list {
 		parts = append(parts, Entry{Source: source, Row: flatten("value", part)})
@@ -32,7 +32,7 @@ func Parts(source string, state any) (parts Result, err error) {
 	w := &walker{seen: map[uintptr]bool{}}
 	w.walk("", reflect.ValueOf(state), false)
 	for _, text := range w.found {
-		parts = append(parts, Entry{Source: source, Row: Row{unexportedField: quote(text)}})
+		parts = append(parts, Entry{Source: source, Row: Row{unexportedField: Quote(text)}})
 	}
 	return parts, w.err
 }

@@ -150,3 +150,11 @@ func (l *Link) Close() {
 	l.listener.Close()
 	<-l.accepting
 }
+
+// Reset ends a connection as a broken network does.
+func Reset(conn net.Conn) {
+	if tcp, ok := conn.(*net.TCPConn); ok {
+		tcp.SetLinger(0)
+	}
+	conn.Close()
+}
