@@ -35,6 +35,7 @@ func TestGuide(t *testing.T) {
 	}
 	return tx.Commit()`)
 	sh.expect("go test", "PASS\n...", 0)
+	sh.passesEarlierTests("testdata/v17/guide")
 }
 
 // TestReadme runs the README's test on the code of its first bug, and then on its repair.
@@ -131,6 +132,14 @@ func (sh *shell) expectFailure(line, want string) {
 			sh.t.Fatalf("$ %s\n%swant the line:\n%s", line, out, part)
 		}
 	}
+}
+
+// passesEarlierTests replaces the tests and their recorded files by those in dir, which the last release's manual has led to.
+func (sh *shell) passesEarlierTests(dir string) {
+	dir, err := filepath.Abs(dir)
+	must(sh.t, err)
+	run(sh.t, sh.dir, nil, "cp", "-R", dir+"/.", ".")
+	sh.expect("go test", "PASS\n...", 0)
 }
 
 func (sh *shell) appendTo(name string, code ...string) {

@@ -37,6 +37,7 @@ func TestTutorial(t *testing.T) {
 			write(t, filepath.Join(sh.dir, "orders_test.go"), text)
 		}
 	}
+	sh.passesEarlierTests("testdata/v17/tutorial")
 
 	conn, err := nats.Connect(broker)
 	must(t, err)
