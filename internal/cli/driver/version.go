@@ -12,7 +12,7 @@ import (
 
 // currentRelease is the release that this source is, or is to become. The changelog
 // describes it first.
-const currentRelease = "v0.17.0"
+const currentRelease = "v0.18.0"
 
 const versionUsage = `Usage: deliverylint version
 
