@@ -36,8 +36,9 @@ func printTestHelp(w io.Writer, args []string) error {
 
 func testUsage(w io.Writer) {
 	fmt.Fprint(w, `The library deliverytest runs a function or a whole program on PostgreSQL, MySQL
-or Redis, and Kafka, RabbitMQ or NATS: first undisturbed, and then with a crash,
-a failure, a duplicate or a race in each run. Each must end as the first one did.
+or Redis, and Kafka, RabbitMQ or NATS: first undisturbed, and then once for each
+fault, such as a crash, a duplicate, a race, an outage, a late answer, a backlog
+or a shutdown. Each run must end as the first one did.
 
 Each of these prints a complete test to adapt:
 `)
@@ -52,7 +53,8 @@ Install it from your copy of deliverylint's repository, such as file:///a/clone:
   go get $lib@main $lib/kafkatest@main    # and each other module that you need
 That raises your go line to 1.22, with NATS to 1.24 or with Kafka to 1.25, and
 may upgrade your client. So put the tests of a program into a module of their
-own, and add its directory to paths.exclude in the settings.
+own, and add its directory to paths.exclude in the settings. Their paths then
+start with ../. The test of a function belongs in the service's module.
 
 PostgreSQL must be installed, or named by a URL in DELIVERYTEST_POSTGRES. With
 Database: mysqltest.Database, that is MySQL or MariaDB, and DELIVERYTEST_MYSQL.
@@ -70,7 +72,9 @@ A program inherits no environment, and reaches only these, whatever its .env
 says. Their usual ports and hosts lead there too. Any other connection fails the
 test, which prints the line to add. C code or a binary needs Program.Open.
 As Setup, deliverytest.Migrate(folder, inserts...) applies a folder of SQL files.
+A broker's Sender(p) sends the messages, or p.Sender(port) the HTTP requests.
 If the program also consumes what it publishes, list that topic in StopAt.
+Calls to a host of Serve are compared too, and get 503, 429 and lost answers.
 
 Then:
   1. Before the repair, run DELIVERYTEST_RECORD=1 go test -run NAME. That writes

@@ -12,8 +12,8 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/rabbitmqtest"
 )
 
-// TestCards runs the real consumer, with a crash, a failure and an outage at each
-// step. Each message must take effect once, or become a dead letter. If the
+// TestCards runs the real consumer, with faults such as a crash at each step or an
+// outage. Each message must take effect once, or become a dead letter. If the
 // consumer gives up after six attempts or more, set Attempts above that number.
 // If it publishes or stores its dead letters itself, say where in DeadLetters.
 //

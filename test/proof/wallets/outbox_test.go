@@ -18,7 +18,7 @@ import (
 // and give its events an ID, by which consumers can tell a copy.
 //
 // If a message causes the change, and not a request, send it as the example
-// "acknowledgement" does. Each address of the program must be one from p.
+// "acknowledgement" does. The program reaches only what p provides.
 func TestPayments(t *testing.T) {
 	deliverytest.Service[deliverytest.Request]{
 		Setup: func(db *sql.DB, url string) error {
