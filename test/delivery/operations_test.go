@@ -153,6 +153,7 @@ func operationCases() (cases []testCase) {
 		{"relay needs-listener", firstRequest + "^outage_at_DELETE", "does not repeat its poll"},
 		{"nats right"}, {"amqp right"}, {"kafka right"}, {"relay right"},
 		{"nats retries-unreadable", backlog + "^unreadable"},
+		{"nats clears-at-start", "message_2/^crash", lost + ".*B runs as it starts: TRUNCATE sales"},
 		{"nats last-error", backlog + "^failure", lost},
 		{"nats drops-cancelled", backlog + "^shutdown", `is told to stop during SELECT sales, sales lacks.*Accept\("shutdown: missing sales"`},
 		{"nats drains", backlog},

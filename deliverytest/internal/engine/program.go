@@ -43,6 +43,9 @@ func (g *program) statement(p *Process, s step.Step) (q idle.Request, effect fau
 		p.Advances(time.Now())
 		return q, effect
 	}
+	if q.IsOfStart && g.spawned > 1 {
+		g.story.Starts(p.name, s.Text)
+	}
 	if g.fault.Kind == fault.FirstStart && q.IsOfStart && len(p.ports) > 0 && !s.IsSchemaWork && !s.IsControl() {
 		g.awaitRequest(p, s)
 	}

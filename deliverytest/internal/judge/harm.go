@@ -41,7 +41,7 @@ func (j *Judge) harmsOf(t *plan.Trial, o *Outcome) (harms []harm) {
 		return []harm{{name: string(o.problem()), text: o.Err.Error()}}
 	case len(o.Differences) == 0 && j.AcksEarly && t.Fault.Kind == nil:
 		// After a fault, the right result shows that the work is done. Otherwise it may be what a pending duplicate will spoil.
-		return []harm{{name: earlyAck, text: "the program acknowledges before its work, so that nothing shows when that is done"}}
+		return []harm{{name: earlyAck, text: "the program acknowledges before its work or not at all, so that nothing shows when that is done"}}
 	}
 	for _, d := range o.Differences {
 		isBeside := func(other result.Difference) bool { return other.Source == d.Source && !other.IsTime() }

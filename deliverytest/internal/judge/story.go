@@ -57,6 +57,15 @@ func (s *Story) Step(p, text, remark string) int {
 	return len(s.lines) - 1
 }
 
+var removal = regexp.MustCompile(`(?i)\b(?:DROP\s+(?:TABLE|SCHEMA)|TRUNCATE|DELETE\s+FROM|FLUSHDB|FLUSHALL)\b[^;]*`)
+
+// Starts is told of a statement that a further process makes as it starts. It adds a line only for one that removes data.
+func (s *Story) Starts(p, text string) {
+	if found := removal.FindString(text); found != "" {
+		s.Event(p, "runs as it starts: "+result.Short(found), "")
+	}
+}
+
 // LastLine returns the text of the last line, which must exist.
 func (s *Story) LastLine() string { return result.Short(s.lines[len(s.lines)-1].text) }
 

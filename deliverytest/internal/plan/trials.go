@@ -96,6 +96,9 @@ func Trials(q Question, ref *Reference) (trials []*Trial, notes []string) {
 	if ref.LacksSignals && (q == Messages || q == Requests) {
 		notes = append(notes, "this system has no SIGTERM, so that no shutdown is tried")
 	}
+	if ref.AcksEarly && len(ref.Works) > 1 && (q == Messages || q == Requests) {
+		notes = append(notes, "no backlog, shutdown or cut connection is tried, since those need an acknowledgement after the work")
+	}
 	var leftOut []string
 	note := ""
 	trials = slices.DeleteFunc(trials, func(t *Trial) bool {
@@ -105,7 +108,7 @@ func Trials(q Question, ref *Reference) (trials []*Trial, notes []string) {
 		case ref.FixedPort != 0:
 			note = fmt.Sprintf("the program has the fixed port %d, so that one process runs at a time. To avoid that, take its address from Process.Addr before Run", ref.FixedPort)
 		case ref.AcksEarly && t.Play != RelayRace:
-			note = "the program acknowledges before its work, so that nothing shows when a replica is done"
+			note = "the program acknowledges before its work or not at all, so that nothing shows when a replica is done"
 		default:
 			return false
 		}
@@ -208,7 +211,7 @@ func (p planner) faults() (trials []*Trial) {
 			}
 			trials = append(trials, p.faulty(i, fault.Crash, name, when))
 		}
-		trials = slices.Concat(trials, p.overtakings(i), p.staleValues(i))
+		trials = slices.Concat(trials, p.overtakings(i), p.twinFaults(i))
 	}
 	return trials
 }
@@ -249,14 +252,22 @@ func (p planner) faulty(i int, kind *fault.Kind, at, when string) *Trial {
 	return t
 }
 
-// staleValues fails each write of the first twin that no transaction covers. For the message before, that has left no value. Now it leaves an old one.
-func (p planner) staleValues(i int) (trials []*Trial) {
+// twinFaults gives the first twin of a message those faults in which it matters that the other has left something.
+// After a crash, the next process starts beside that, and has forgotten it. A failed write that no transaction covers leaves an old value, and not none.
+func (p planner) twinFaults(i int) (trials []*Trial) {
 	if p.twinOf(i) != i-1 {
 		return nil
 	}
-	for _, s := range targets(p.Works[i].Handler) {
+	steps := targets(p.Works[i].Handler)
+	add := func(kind *fault.Kind, s step.Step) {
+		trials = append(trials, p.faulty(i, kind, s.Name, fmt.Sprintf(kind.When, s.Name)))
+	}
+	if at := slices.IndexFunc(steps, fault.Crash.Fits); at >= 0 {
+		add(fault.Crash, steps[at])
+	}
+	for _, s := range steps {
 		if s.CommitsItself && s.IsAtomic && s.Lock == "" {
-			trials = append(trials, p.faulty(i, fault.Failure, s.Name, fmt.Sprintf(fault.Failure.When, s.Name)))
+			add(fault.Failure, s)
 		}
 	}
 	return trials

@@ -27,6 +27,9 @@ var (
 
 func main() {
 	log.SetFlags(0)
+	if variant == "clears-at-start" {
+		must(db.Exec(`TRUNCATE sales`))
+	}
 	map[string]func(){"nats": consumeNATS, "amqp": consumeAMQP, "kafka": consumeKafka, "relay": relay, "server": serve, "forwarder": forward, "fallback": fallBack, "announcer": announce}[role]()
 }
 
