@@ -203,7 +203,10 @@ func TestRandomValues(t *testing.T) {
 	random := rand.New(rand.NewSource(1))
 	bytes := func(n int) []byte { b := make([]byte, n); random.Read(b); return b }
 	for name, generate := range map[string]func() string{
-		"hex":    func() string { return fmt.Sprintf(`"see /r/%x for 450"`, bytes(16)) },
+		"hex": func() string { return fmt.Sprintf(`"see /r/%x for 450"`, bytes(16)) },
+		"bcrypt": func() string {
+			return `"$2a$10$` + strings.ReplaceAll(base64.StdEncoding.EncodeToString(bytes(42))[:53], "+", ".") + `"`
+		},
 		"base64": func() string { return `"a token=` + base64.StdEncoding.EncodeToString(bytes(16)) + `"` },
 		"URL":    func() string { return `"tok_` + base64.RawURLEncoding.EncodeToString(bytes(16)) + `"` },
 		"JWT": func() string {

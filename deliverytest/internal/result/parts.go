@@ -18,6 +18,8 @@ var (
 	// A word is as long as a token in base64 or a time of day can be. Other scripts have words of their own, apart from the signs of [readable].
 	words   = regexp.MustCompile(`\d+(?:[:.]\d+)+\b|[\w+/-]+|[^\x00-\x7f\x{2800}-\x{28ff}]+`)
 	serials = regexp.MustCompile(`\d{4,}`)
+	// The salt and the hash of bcrypt have dots in random places, and yet are one word.
+	bcrypt = regexp.MustCompile(`^(\$2[abxy]?\$\d\d\$)([./A-Za-z0-9]{53})$`)
 )
 
 // A partKind says how a part is compared.
@@ -125,6 +127,9 @@ func (m *Masks) partsOf(field, literal string, c Clock) (parts []part) {
 	switch raw := bytesOf(text); {
 	case varies && f.isOpaque:
 		return []part{{kind: generated, text: text}}
+	case varies && bcrypt.MatchString(text):
+		found := bcrypt.FindStringSubmatch(text)
+		return []part{{text: found[1]}, {kind: generated, text: found[2]}}
 	case varies && raw != nil:
 		text = readable(raw)
 	case strings.HasPrefix(text, `\x`):
