@@ -94,7 +94,7 @@ func (x *Index) AddCall(text string) {
 	stack := make([]uintptr, 4)
 	frames := runtime.CallersFrames(stack[:runtime.Callers(3, stack)])
 	at, _ := frames.Next()
-	for f := at; f.File != "" && !strings.Contains(f.Function, "/deliverytest"); f, _ = frames.Next() {
+	for f := at; f.File != "" && !strings.Contains(f.Function, "/deliverytest") && !strings.HasPrefix(f.Function, "runtime."); f, _ = frames.Next() {
 		if !strings.HasSuffix(f.File, "_test.go") {
 			at = f
 			break
