@@ -154,6 +154,7 @@ func operationCases() (cases []testCase) {
 		{"nats right"}, {"amqp right"}, {"kafka right"}, {"relay right"},
 		{"nats retries-unreadable", backlog + "^unreadable"},
 		{"nats clears-at-start", "message_2/^crash", lost + ".*B runs as it starts: TRUNCATE sales"},
+		{"nats acks-by-timer", firstMessage + "^crash_at_INSERT", lost + ".*HANGS too"}, {"nats impatient", firstMessage + "^crash_at_INSERT"},
 		{"nats last-error", backlog + "^failure", lost},
 		{"nats drops-cancelled", backlog + "^shutdown", `is told to stop during SELECT sales, sales lacks.*Accept\("shutdown: missing sales"`},
 		{"nats drains", backlog},

@@ -209,6 +209,13 @@ func (r *run) admitWork(p *Process, w *work, s step.Step) fault.Kind {
 		s.Text = judge.Beside + s.Text
 	}
 	now := time.Now()
+	// A client may time out while its step hangs, and try again. If that got through, the crash would come after the step.
+	// One that comes at once is no repeat, but works beside the other.
+	if p.doomed != "" && s.Name == p.doomed && now.Sub(p.doomedAt) > idle.Reaction {
+		r.story.Step(p.name, s.Text, "HANGS too")
+		r.sleepWhile(p, func() bool { return true })
+		return cut
+	}
 	effect := r.fault.Meet(w.Work, s, now)
 	if s.Kind != step.Ack {
 		p.hasStepped = true
@@ -222,6 +229,9 @@ func (r *run) admitWork(p *Process, w *work, s step.Step) fault.Kind {
 	switch {
 	case effect.Then == fault.Kill:
 		line := r.story.Step(p.name, s.Text, remark)
+		if !r.fault.IsOvertaken && s.Kind != step.Ack { // otherwise, the next message has steps of that name
+			p.doomed, p.doomedAt = s.Name, now
+		}
 		r.subject.hang(p, s)
 		r.story.Crashes(p.name, line)
 		p.end()

@@ -42,6 +42,9 @@ type Process struct {
 	// isSevered reports whether a publish has cost it its connection, and signalled is the time of its SIGTERM, if any.
 	isSevered bool
 	signalled time.Time
+	// doomed is the name of the step that hangs until it crashes, and doomedAt the time at which that has come.
+	doomed   string
+	doomedAt time.Time
 
 	// Only a program has these. ports holds those on which its commands serve, and
 	// isHeld reports whether one of its routines has had to wait for a race to begin.

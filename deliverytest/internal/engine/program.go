@@ -95,8 +95,9 @@ func (g *program) hang(p *Process, s step.Step) {
 	}
 	w.Progress, deadline = time.Now().Add(d+w.Patience()), time.Now().Add(w.Patience())
 	// An acknowledgement that is known to come early is waited for, however slow the machine is.
+	isExpected := w.IsUnacknowledged && slices.Contains(g.ref.Works[g.fault.Message].Acks, step.Acknowledgement)
 	g.sleepWhile(p, func() bool {
-		return w.IsUnacknowledged && p.work.Counts[step.Acknowledgement] == 0 && time.Now().Before(deadline)
+		return isExpected && p.work.Counts[step.Acknowledgement] == 0 && time.Now().Before(deadline)
 	})
 	g.sleepUnlocked(p, d)
 	w.Progress = time.Now()

@@ -68,6 +68,18 @@ func handleBatch(batch []jetstream.Msg) {
 		for _, m := range batch {
 			err = store(m.Data())
 		}
+	case "impatient", "acks-by-timer":
+		for _, m := range batch {
+			if variant == "impatient" {
+				err := storeImpatiently(m.Data())
+				time.Sleep(2 * time.Second)
+				answer(m, err)
+			} else {
+				time.AfterFunc(2*time.Second, func() { m.Ack() })
+				storeImpatiently(m.Data())
+			}
+		}
+		return
 	case "bulk-unchecked":
 		if len(batch) == 1 {
 			err = store(batch[0].Data())
@@ -92,6 +104,18 @@ func handleBatch(batch []jetstream.Msg) {
 	}
 	for _, m := range batch {
 		answer(m, err)
+	}
+}
+
+// storeImpatiently tries again on another connection if there is no answer within a second.
+func storeImpatiently(body []byte) error {
+	for done := make(chan error, 100); ; {
+		go func() { done <- store(body) }()
+		select {
+		case err := <-done:
+			return err
+		case <-time.After(time.Second):
+		}
 	}
 }
 
