@@ -60,10 +60,7 @@ var hasUnixSockets = runtime.GOOS != "windows"
 
 // parent returns the directory for those of the servers. Its first call removes what killed tests have left there.
 var parent = sync.OnceValue(func() string {
-	dir := os.TempDir()
-	if hasUnixSockets && len(dir) > 60 { // the path of a socket is short
-		dir = "/tmp"
-	}
+	dir := scratch.NearRoot()
 	scratch.Sweep(dir)
 	return dir
 })

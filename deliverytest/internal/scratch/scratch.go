@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"time"
 )
 
@@ -35,6 +36,14 @@ func New(parent, kind string) (*Dir, error) {
 		return nil, errors.Join(err, d.Remove())
 	}
 	return d, nil
+}
+
+// NearRoot returns a parent whose path leaves room for that of a Unix socket.
+func NearRoot() string {
+	if dir := os.TempDir(); len(dir) <= 60 || runtime.GOOS == "windows" {
+		return dir
+	}
+	return "/tmp"
 }
 
 // Remove removes d with all that it holds.

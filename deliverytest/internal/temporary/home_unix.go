@@ -44,8 +44,8 @@ func (a Account) Command(name string, args ...string) *exec.Cmd {
 // NewHome returns a directory that belongs to a, of a kind that [scratch.New] knows. When the test program
 // has ended, the shell command stop runs with program as $1 and the directory as $2, and that is then removed.
 func (a Account) NewHome(kind, stop, program string) (string, error) {
-	parent := os.TempDir()
-	if a.credential != nil || len(parent) > 60 { // that user may have no access, and the path of a socket is short
+	parent := scratch.NearRoot()
+	if a.credential != nil { // that user may have no access
 		parent = "/tmp"
 	}
 	scratch.Sweep(parent)
