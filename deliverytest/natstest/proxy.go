@@ -225,16 +225,16 @@ func (x *connection) acknowledge(o operation) error {
 		return x.forward(o)
 	case "-NAK":
 		x.gate.Note("asks for the message again")
-		const delay = `-NAK {"delay":200000000}` // in place of any longer one
-		if rest != "" {
+		const longest, delay = 200 * time.Millisecond, `-NAK {"delay":200000000}` // in place of any longer one
+		requeue := step.Requeue{Limit: x.limitOf(o.args[0]), IsDelayed: rest != ""}
+		if requeue.IsDelayed {
 			var asked natsd.ConsumerNakOptions
 			json.Unmarshal([]byte(rest), &asked) // any other form counts as no wait
 			x.skip(asked.Delay)
-			x.gate.Requeued(0)
+			requeue.Skipped = asked.Delay - longest
 			o.raw = []byte("PUB " + strings.Join(o.args, " ") + " " + strconv.Itoa(len(delay)) + "\r\n" + delay + "\r\n")
-		} else if limit := x.limitOf(o.args[0]); limit > 0 {
-			x.gate.Requeued(limit)
 		}
+		x.gate.Requeued(requeue)
 	case "+TERM":
 		if !step.Acknowledge(x.gate, "terminates the message", "") {
 			return net.ErrClosed

@@ -246,8 +246,10 @@ func (x *connection) settle(r request, f frame) error {
 		}
 	}
 	x.mu.Unlock()
-	if requeues && limit > 0 {
-		x.gate.Requeued(limit)
+	if requeues {
+		x.gate.Requeued(step.Requeue{Limit: limit})
+	} else if r.method != basicAck { // it may come again by a queue for retries
+		x.gate.Requeued(step.Requeue{IsDelayed: true})
 	}
 	return x.request(f)
 }

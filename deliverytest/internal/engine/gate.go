@@ -48,8 +48,11 @@ func (g gate) Note(text string) {
 	})
 }
 
-func (g gate) Requeued(limit int) {
-	g.run.locked(func() { g.run.fault.Requeued(limit, time.Now()) })
+func (g gate) Requeued(r step.Requeue) {
+	g.run.locked(func() {
+		g.doomed = "" // the steps of the next delivery are no repeats, and it comes sooner than it would
+		g.run.fault.Requeued(r, time.Now())
+	})
 }
 
 // actor returns the process whose code has made a request through p.

@@ -1,6 +1,10 @@
 package fault
 
-import "time"
+import (
+	"time"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+)
 
 // This file decides whether an outage goes on until the broker drops its message.
 //
@@ -11,14 +15,21 @@ import "time"
 // briefOutage is its length, and highestLimit the most deliveries that a run waits for.
 const briefOutage, highestLimit = 10 * time.Second, 100
 
-// deliveries holds the times at which a consumer has sent a message back without a delay, and the limit at which its broker drops that.
+// deliveries follows a consumer from the first time that it sends a message back without a delay.
 type deliveries struct {
+	// requeues holds those times and the later ones, as they would be if the test had skipped no delay. skipped is the sum of those.
 	requeues []time.Time
-	limit    int
+	skipped  time.Duration
+	// limit is where the broker drops the message, and attempts counts those that have failed up to the last requeue.
+	limit, attempts int
 }
 
-func (d *deliveries) add(limit int, now time.Time) {
-	d.limit, d.requeues = limit, append(d.requeues, now)
+func (d *deliveries) add(r step.Requeue, attempts int, now time.Time) {
+	if r.IsDelayed && d.requeues == nil {
+		return
+	}
+	d.limit, d.attempts, d.skipped = r.Limit, attempts, d.skipped+r.Skipped
+	d.requeues = append(d.requeues, now.Add(d.skipped))
 }
 
 // areLimited reports whether the broker counts them, and has not dropped the message.
@@ -36,9 +47,4 @@ func (d *deliveries) paused() (sum time.Duration) {
 		sum += pause
 	}
 	return sum + pause
-}
-
-// outlast reports whether a brief outage is over. The consumer may also have gone on to try in place.
-func (d *deliveries) outlast(now time.Time) bool {
-	return !d.areLimited() || d.paused() >= briefOutage || now.Sub(d.requeues[len(d.requeues)-1]) >= briefOutage
 }

@@ -119,14 +119,14 @@ func TestOutageUsesUpDeliveries(t *testing.T) {
 		{"long pause", each(5 * time.Second), 99, 20, false, true},
 		{"growing pause", func(n int) time.Duration { return 10 * ms << n }, 99, 20, false, true},
 		{"busy machine", func(n int) time.Duration { return 300*ms + time.Duration(n%3)*600*ms }, 99, 20, true, false},
-		{"then in place", each(100 * ms), 2, 20, false, true},
+		{"then in place", each(100 * ms), 2, 20, false, false},
 		{"no limit", each(ms), 99, 0, false, false},
 		{"high limit", each(ms), 99, 1 << 30, false, false},
 	} {
 		f, w, now := &State{Fault: Fault{Kind: Outage, Step: "INSERT a"}, Attempts: 3}, step.NewWork(0, false), time.Unix(100, 0)
 		for effect := f.Meet(w, insert, now); effect.GivesError(); effect = f.Meet(w, insert, now) {
 			if f.Refusals.Max() <= test.requeues {
-				f.Requeued(test.limit, now)
+				f.Requeued(step.Requeue{Limit: test.limit}, now)
 			}
 			now = now.Add(test.pause(f.Refusals.Max()))
 		}

@@ -124,27 +124,32 @@ func (f *State) refuse(s step.Step, now time.Time) {
 	f.Refusals[s.Name]++
 	f.refused = now
 	if !isFirst {
-		f.endIfDue(now)
+		f.endIfDue()
 	}
 }
 
 // endIfDue ends an outage that has had its attempts, unless those are so quick that the broker's limit is at stake.
-func (f *State) endIfDue(now time.Time) {
-	if f.Refusals.Max() >= f.Attempts && f.deliveries.outlast(now) {
+func (f *State) endIfDue() {
+	d, attempts := &f.deliveries, f.Refusals.Max()
+	hasChangedWays := attempts-d.attempts >= max(1, f.Attempts-1) // it now tries in place, or lets the broker wait
+	if attempts >= f.Attempts && (!d.areLimited() || hasChangedWays || d.paused() >= briefOutage) {
 		f.Phase = Over
 	}
 }
 
 // Requeued implements that of [step.Gate].
-func (f *State) Requeued(limit int, now time.Time) {
+func (f *State) Requeued(r step.Requeue, now time.Time) {
 	if f.IsDown() {
-		f.deliveries.add(limit, now)
-		f.endIfDue(now)
+		f.deliveries.add(r, f.Refusals.Max(), now)
+		f.endIfDue()
 	}
 }
 
 // HasEndedByTime reports whether an outage has ended because the consumer seemed to pause, so that a quicker machine might have lost the message.
-func (f *State) HasEndedByTime() bool { return f.Phase == Over && f.deliveries.areLimited() }
+func (f *State) HasEndedByTime() bool {
+	d := &f.deliveries
+	return f.Phase == Over && d.areLimited() && d.paused() >= briefOutage && d.skipped < briefOutage
+}
 
 // Begin starts a fault that has no step.
 func (f *State) Begin() { f.Phase = Active }

@@ -26,8 +26,8 @@ type Gate interface {
 	Before(s Step) (v Verdict, after After)
 	// Note is told of anything else that happens to a message, such as "requeues it".
 	Note(text string)
-	// Requeued is told that a message is to come again, and after how many deliveries its broker drops it. That limit is 0 if it comes after a delay.
-	Requeued(limit int)
+	// Requeued is told that a consumer has sent a message back.
+	Requeued(Requeue)
 	// Refuse is told of a request that the proxy cannot serve.
 	Refuse(why string)
 }
@@ -69,4 +69,13 @@ const (
 func Acknowledge(g Gate, text, own string) bool {
 	verdict, _ := g.Before(Step{Kind: Ack, Text: text, Message: Message{Topic: own}})
 	return verdict != Cut
+}
+
+// A Requeue says how a message is to come again.
+type Requeue struct {
+	// Limit is the number of deliveries after which its broker drops it, or 0.
+	Limit int
+	// IsDelayed is set if the consumer has asked for a delay, and Skipped is the part of that which the proxy leaves out.
+	IsDelayed bool
+	Skipped   time.Duration
 }

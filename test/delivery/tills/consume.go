@@ -137,10 +137,13 @@ func answer(m jetstream.Msg, err error) {
 	switch {
 	case err == nil, running.Err() != nil && variant == "drops-cancelled":
 		m.Ack()
+	case variant == "short-delays":
+		m.NakWithDelay(time.Duration(must(m.Metadata()).NumDelivered-1) * 50 * time.Millisecond)
+	case variant == "naks-once" && must(m.Metadata()).NumDelivered > 1: // it comes again after AckWait
 	case variant == "sleeps":
 		time.Sleep(1500 * time.Millisecond)
 		fallthrough
-	case variant == "no-pause", variant == "bulk-only", variant == "delays-later" && must(m.Metadata()).NumDelivered < 3:
+	case variant == "no-pause", variant == "bulk-only", variant == "naks-once", variant == "delays-later" && must(m.Metadata()).NumDelivered < 3:
 		m.Nak()
 	default:
 		m.NakWithDelay(time.Minute)

@@ -78,6 +78,6 @@ func (g *gate) Before(s step.Step) (step.Verdict, step.After) {
 	return verdict, func(step.Answer) step.Verdict { return g.after }
 }
 
-func (g *gate) Note(string)   {}
-func (g *gate) Requeued(int)  {}
-func (g *gate) Refuse(string) {}
+func (g *gate) Note(string)           {}
+func (g *gate) Requeued(step.Requeue) {}
+func (g *gate) Refuse(string)         {}
