@@ -153,7 +153,7 @@ func operationCases() (cases []testCase) {
 		{"relay needs-listener", firstRequest + "^outage_at_DELETE", "does not repeat its poll"},
 		{"nats right"}, {"amqp right"}, {"kafka right"}, {"relay right"},
 		{"nats retries-unreadable", backlog + "^unreadable"},
-		{"nats clears-at-start", "message_2/^crash", lost + ".*B runs as it starts: TRUNCATE sales"},
+		{"nats clears-at-start", "message_2/^restart", lost + `.*B runs as it starts: TRUNCATE sales.*Accept\("restart: missing sales"`},
 		{"nats acks-by-timer", firstMessage + "^crash_at_INSERT", lost + ".*HANGS too"}, {"nats impatient", firstMessage + "^crash_at_INSERT"},
 		{"nats last-error", backlog + "^failure", lost},
 		{"nats drops-cancelled", backlog + "^shutdown", `is told to stop during SELECT sales, sales lacks.*Accept\("shutdown: missing sales"`},

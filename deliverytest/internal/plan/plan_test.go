@@ -111,7 +111,7 @@ func TestTrials(t *testing.T) {
 		{name: "a program has each fault once, and one key stays in order", question: Messages, ref: program(2, &step.Delivery{Log: "t", Key: "k", Body: "{}"}, "SELECT a", "UPDATE a", ack), want: `
 			1/duplicate; 1/late duplicate; 1/duplicate race at UPDATE a; 1/duplicate race within UPDATE a; 2/duplicate
 			1/crash at SELECT a; 1/failure at SELECT a; 1/outage at SELECT a; 1/crash at UPDATE a; 1/failure at UPDATE a
-			1/crash at acknowledgement; 1/overtaking at SELECT a; 2/crash at SELECT a; 1/late answer at UPDATE a
+			1/crash at acknowledgement; 1/overtaking at SELECT a; 1/late answer at UPDATE a; 2/restart at SELECT a
 			backlog/backlog at SELECT a; backlog/failure at SELECT a; backlog/shutdown at SELECT a; backlog/unreadable message; 2/rebalance`, note: "message 2 is handled just as message 1 is, which gets the faults for both"},
 		{name: "the relay of a program", question: Requests, ref: program(2, nil, ack, "poll SELECT statistics", "poll SELECT outbox", "publish t", "acknowledgement of t"), want: `
 			request 1/failure at poll SELECT outbox
@@ -127,10 +127,10 @@ func TestTrials(t *testing.T) {
 			request 1 after a failure/crash at relay publish t; request 1 after a failure/failure at relay publish t; request 1/late answer at publish t`},
 		{name: "no signals", question: Messages, ref: windows, want: `
 			1/duplicate; 1/late duplicate; 2/duplicate; 1/crash at SELECT a; 1/failure at SELECT a; 1/outage at SELECT a; 1/crash at acknowledgement
-			1/overtaking at SELECT a; 2/crash at SELECT a; backlog/backlog at SELECT a; backlog/failure at SELECT a; 2/cut connection`,
+			1/overtaking at SELECT a; 2/restart at SELECT a; backlog/backlog at SELECT a; backlog/failure at SELECT a; 2/cut connection`,
 			note: "message 2 is handled just as message 1 is, which gets the faults for both; this system has no SIGTERM, so that no shutdown is tried"},
 		{name: "a twin's cache", question: Requests, ref: program(3, nil, "SET k", ack), want: `
-			request 1/crash at SET k; request 1/failure at SET k; request 1/outage at SET k; request 2/crash at SET k; request 2/failure at SET k; request 1/late answer at SET k`,
+			request 1/crash at SET k; request 1/failure at SET k; request 1/outage at SET k; request 2/failure at SET k; request 1/late answer at SET k; request 2/restart at SET k`,
 			note: "request 2 is handled just as request 1 is, which gets the faults for both; request 3 is handled just as request 1 is, which gets the faults for both"},
 		{name: "a fixed port", question: Messages, ref: fixedPort, want: `
 			1/duplicate; 1/crash at UPDATE a; 1/failure at UPDATE a; 1/outage at UPDATE a; 1/crash at acknowledgement; 1/late answer at UPDATE a`,

@@ -259,15 +259,15 @@ func (p planner) twinFaults(i int) (trials []*Trial) {
 		return nil
 	}
 	steps := targets(p.Works[i].Handler)
-	add := func(kind *fault.Kind, s step.Step) {
-		trials = append(trials, p.faulty(i, kind, s.Name, fmt.Sprintf(kind.When, s.Name)))
-	}
 	if at := slices.IndexFunc(steps, fault.Crash.Fits); at >= 0 {
-		add(fault.Crash, steps[at])
+		// A start may change data on purpose. To accept that must not hide the harms of other crashes.
+		t := p.faulty(i, fault.Crash, steps[at].Name, fmt.Sprintf("the process crashes as it begins with %s, and another starts beside what %s has left", p.NameOf(i), p.NameOf(i-1)))
+		t.Check, t.Also = "restart", []string{fault.Crash.Name}
+		trials = append(trials, t)
 	}
 	for _, s := range steps {
 		if s.CommitsItself && s.IsAtomic && s.Lock == "" {
-			add(fault.Failure, s)
+			trials = append(trials, p.faulty(i, fault.Failure, s.Name, fmt.Sprintf(fault.Failure.When, s.Name)))
 		}
 	}
 	return trials
