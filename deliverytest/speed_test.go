@@ -22,12 +22,24 @@ var (
 
 // BenchmarkTest times whole test programs, with the start of their server.
 func BenchmarkTest(b *testing.B) {
+	program, err := os.Executable()
+	if err != nil {
+		b.Fatal(err)
+	}
 	for _, size := range strings.Fields("tables=10 tables=100 tables=1000 rows=1000 rows=10000 items=100 items=1000 items=10000 messages=20") {
 		b.Run(size, func(b *testing.B) {
-			for range b.N {
-				if output, err := exec.Command(os.Args[0], "-test.run", "^TestTenStatements$", "-"+size).CombinedOutput(); err != nil {
+			dir := b.TempDir()
+			run := func(subtests, record string) {
+				cmd := exec.Command(program, "-test.run", "^TestTenStatements$"+subtests, "-"+size)
+				cmd.Dir, cmd.Env = dir, append(os.Environ(), "DELIVERYTEST_RECORD="+record)
+				if output, err := cmd.CombinedOutput(); err != nil {
 					b.Fatalf("%v\n%s", err, output)
 				}
+			}
+			run("/recorded", "1")
+			b.ResetTimer()
+			for range b.N {
+				run("", "")
 			}
 		})
 	}
