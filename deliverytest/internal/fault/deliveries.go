@@ -20,15 +20,15 @@ type deliveries struct {
 	// requeues holds those times and the later ones, as they would be if the test had skipped no delay. skipped is the sum of those.
 	requeues []time.Time
 	skipped  time.Duration
-	// limit is where the broker drops the message, and attempts counts those that have failed up to the last requeue.
-	limit, attempts int
+	// limit is where the broker drops the message. attempts counts those that have failed up to the last requeue, and most those of one delivery.
+	limit, attempts, most int
 }
 
 func (d *deliveries) add(r step.Requeue, attempts int, now time.Time) {
 	if r.IsDelayed && d.requeues == nil {
 		return
 	}
-	d.limit, d.attempts, d.skipped = r.Limit, attempts, d.skipped+r.Skipped
+	d.limit, d.attempts, d.most, d.skipped = r.Limit, attempts, max(d.most, attempts-d.attempts), d.skipped+r.Skipped
 	d.requeues = append(d.requeues, now.Add(d.skipped))
 }
 

@@ -136,6 +136,19 @@ func TestOutageUsesUpDeliveries(t *testing.T) {
 	}
 }
 
+func TestOutageOutlastsRetriesInEachDelivery(t *testing.T) {
+	const tries, limit = 5, 10
+	f, w, now := &State{Fault: Fault{Kind: Outage, Step: "INSERT a"}, Attempts: tries + 1}, step.NewWork(0, false), time.Unix(100, 0)
+	for effect := f.Meet(w, insert, now); effect.GivesError(); effect = f.Meet(w, insert, now) {
+		if f.Refusals.Max()%tries == 0 {
+			f.Requeued(step.Requeue{Limit: limit}, now)
+		}
+	}
+	if got := f.Refusals.Max(); got < tries*limit {
+		t.Errorf("it lasts for only %d attempts", got)
+	}
+}
+
 func TestMeetPoll(t *testing.T) {
 	f, w := &State{Fault: Fault{Kind: Failure, Step: poll.Name}}, step.NewWork(0, false)
 	if got := []step.Verdict{f.MeetPoll(w, "poll other").Before, f.MeetPoll(w, poll.Name).Before, f.MeetPoll(w, poll.Name).Before}; !slices.Equal(got, []step.Verdict{step.Pass, step.Fail, step.Pass}) {

@@ -131,7 +131,7 @@ func (f *State) refuse(s step.Step, now time.Time) {
 // endIfDue ends an outage that has had its attempts, unless those are so quick that the broker's limit is at stake.
 func (f *State) endIfDue() {
 	d, attempts := &f.deliveries, f.Refusals.Max()
-	hasChangedWays := attempts-d.attempts >= max(1, f.Attempts-1) // it now tries in place, or lets the broker wait
+	hasChangedWays := attempts-d.attempts >= max(d.most+1, f.Attempts-1) // it now tries in place, or lets the broker wait
 	if attempts >= f.Attempts && (!d.areLimited() || hasChangedWays || d.paused() >= briefOutage) {
 		f.Phase = Over
 	}
