@@ -160,8 +160,8 @@ func (p *process) Before(s step.Step) (step.Verdict, step.After) {
 	}
 }
 
-func (p *process) Note(string)  {}
-func (p *process) Requeued(int) {}
+func (p *process) Note(string)           {}
+func (p *process) Requeued(step.Requeue) {}
 
 func (p *process) Refuse(why string) {
 	p.mu.Lock()

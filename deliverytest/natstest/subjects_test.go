@@ -17,9 +17,9 @@ func (r recorder) Before(s step.Step) (step.Verdict, step.After) {
 	r <- s.Message
 	return step.Pass, step.Unchanged
 }
-func (recorder) Requeued(int)  {}
-func (recorder) Note(string)   {}
-func (recorder) Refuse(string) {}
+func (recorder) Requeued(step.Requeue) {}
+func (recorder) Note(string)           {}
+func (recorder) Refuse(string)         {}
 
 func must[T any](v T, err error) T {
 	if err != nil {

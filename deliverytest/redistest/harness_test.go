@@ -60,8 +60,8 @@ func (g *gate) Before(s step.Step) (step.Verdict, step.After) {
 	}
 }
 
-func (g *gate) Note(string)  {}
-func (g *gate) Requeued(int) {}
+func (g *gate) Note(string)           {}
+func (g *gate) Requeued(step.Requeue) {}
 
 func (g *gate) Refuse(why string) {
 	g.mu.Lock()

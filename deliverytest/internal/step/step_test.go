@@ -67,7 +67,7 @@ func TestRouted(t *testing.T) {
 type fixed Verdict
 
 func (f fixed) Before(Step) (Verdict, After) { return Verdict(f), Unchanged }
-func (fixed) Requeued(int)                   {}
+func (fixed) Requeued(Requeue)               {}
 func (fixed) Note(string)                    {}
 func (fixed) Refuse(string)                  {}
 
