@@ -170,6 +170,7 @@ func (h *host) Refused(a closed.Address, d closed.Decision) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	switch {
+	case h.Phase == idle.Ended && a.Port == r.Database.Port: // it was killed as it dialled, and so has got no proxy
 	case d == closed.Silence:
 		r.traffic.notes.Store(fmt.Sprintf("%s is taken for telemetry, and is refused", a), true)
 	case !a.IsLocal():
