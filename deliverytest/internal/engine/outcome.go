@@ -25,7 +25,7 @@ type playing struct {
 }
 
 // play returns nil if the trial would only repeat another.
-func (t *Test) play(trial *plan.Trial) *playing {
+func (t *Test) play(trial *plan.Trial, share int) *playing {
 	if trial.Shorter != nil {
 		if once := t.played[trial.Shorter](); once.Err == nil && !once.fault.HasSequel {
 			return nil
@@ -36,7 +36,7 @@ func (t *Test) play(trial *plan.Trial) *playing {
 	if trial.Play == plan.FirstRequest { // the template has what the first start has stored
 		from = &template{rows: from.rows}
 	}
-	r, err := t.withRun(from, func(r *run) (err error) {
+	r, err := t.withRun(from, share, func(r *run) (err error) {
 		r.fault.Fault = trial.Fault
 		o.Want, err = plays[trial.Play](r, trial.Messages)
 		o.got, err = r.snapshotUnless(err)
@@ -111,7 +111,7 @@ func (t *Test) isReply(i int) bool {
 // findInboxes returns the tables that are named like an inbox, and at which the duplicate of the first message stops.
 func (t *Test) findInboxes() (tables []string) {
 	works := [2]*work{handling(0), handling(0)}
-	r, _ := t.withRun(t.template, func(r *run) error {
+	r, _ := t.withRun(t.template, t.share, func(r *run) error {
 		for _, w := range works {
 			if _, err := r.subject.perform(w); err != nil {
 				return err
@@ -151,7 +151,7 @@ func (t *Test) reordered(trial *plan.Trial, o *playing) []result.Difference {
 		go func() {
 			defer all.Done()
 			if i < repeats {
-				again[i] = t.play(trial).got
+				again[i] = t.play(trial, t.share).got
 			} else {
 				again[i] = slices.Concat(t.playInOrder(len(t.Messages))...)
 			}

@@ -157,7 +157,7 @@ func (t *Test) resultOf(first int, others ...int) []result.Result {
 
 func (t *Test) playInOrder(first int, others ...int) []result.Result {
 	var got result.Result
-	_, err := t.withRun(t.template, func(r *run) (err error) {
+	_, err := t.withRun(t.template, t.share, func(r *run) (err error) {
 		if err = r.usual(0, first); err == nil {
 			err = r.deliver(nil, others...)
 		}
@@ -174,7 +174,7 @@ func (t *Test) playInOrder(first int, others ...int) []result.Result {
 func (t *Test) learn(from *template) error {
 	t.learned = time.Now()
 	var again reference
-	r, err := t.withRun(from, func(r *run) (err error) {
+	r, err := t.withRun(from, t.share, func(r *run) (err error) {
 		if err = r.eachStore(step.Store.Vary); err == nil {
 			again, err = r.undisturbed()
 		}

@@ -50,14 +50,14 @@ func shareFor(p *Process) (int, error) {
 	return share, nil
 }
 
-// withRun calls play for a new run, and returns that run when it has ended. It is nil if it could not begin.
-func (t *Test) withRun(from *template, play func(*run) error) (*run, error) {
+// withRun calls play for a new run that takes the given share, and returns that run when it has ended. It is nil if it could not begin.
+func (t *Test) withRun(from *template, share int, play func(*run) error) (*run, error) {
 	if t.isShared || t.fixedPort != 0 {
 		t.oneRun.Lock()
 		defer t.oneRun.Unlock()
 	}
 	taking.Lock()
-	for range t.share {
+	for range share {
 		slots <- struct{}{}
 		defer func() { <-slots }()
 	}
@@ -78,7 +78,7 @@ func (t *Test) playAhead(trials []*plan.Trial) {
 	for _, isLong := range []bool{true, false} {
 		for _, trial := range trials {
 			if trial.IsLong == isLong {
-				t.played[trial] = sync.OnceValue(func() *playing { return t.play(trial) })
+				t.played[trial] = sync.OnceValue(func() *playing { return t.play(trial, t.share) })
 				queue <- t.played[trial]
 			}
 		}
@@ -100,7 +100,5 @@ func (t *Test) playAhead(trials []*plan.Trial) {
 // playAlone plays a trial again when all others have ended, and lets no other test of the binary make a run meanwhile.
 func (t *Test) playAlone(trial *plan.Trial) *playing {
 	t.workers.Wait()
-	defer func(usual int) { t.share = usual }(t.share)
-	t.share = capacity
-	return t.play(trial)
+	return t.play(trial, capacity)
 }
