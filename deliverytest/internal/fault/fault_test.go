@@ -110,18 +110,20 @@ func TestOutageUsesUpDeliveries(t *testing.T) {
 		name  string
 		pause func(attempt int) time.Duration
 		// The consumer sends its message back after each of the first requeues attempts.
-		requeues, limit    int
-		isLost, endsByTime bool
+		requeues, limit int
+		// attempts is the length of the outage. One that is past the limit has lost the message.
+		attempts   int
+		endsByTime bool
 	}{
-		{"no pause", each(ms), 99, 20, true, false},
-		{"short pause", each(400 * ms), 99, 20, true, false},
-		{"pause", each(time.Second), 99, 20, false, true},
-		{"long pause", each(5 * time.Second), 99, 20, false, true},
-		{"growing pause", func(n int) time.Duration { return 10 * ms << n }, 99, 20, false, true},
-		{"busy machine", func(n int) time.Duration { return 300*ms + time.Duration(n%3)*600*ms }, 99, 20, true, false},
-		{"then in place", each(100 * ms), 2, 20, false, false},
-		{"no limit", each(ms), 99, 0, false, false},
-		{"high limit", each(ms), 99, 1 << 30, false, false},
+		{"no pause", each(ms), 99, 20, 21, false},
+		{"short pause", each(400 * ms), 99, 20, 21, false},
+		{"pause", each(time.Second), 99, 20, 10, true},
+		{"long pause", each(5 * time.Second), 99, 20, 3, true},
+		{"growing pause", func(n int) time.Duration { return 10 * ms << n }, 99, 20, 10, true},
+		{"busy machine", func(n int) time.Duration { return 300*ms + time.Duration(n%3)*600*ms }, 99, 20, 21, false},
+		{"then in place", each(100 * ms), 2, 20, 4, false},
+		{"no limit", each(ms), 99, 0, 3, false},
+		{"high limit", each(ms), 99, 1 << 30, 3, false},
 	} {
 		f, w, now := &State{Fault: Fault{Kind: Outage, Step: "INSERT a"}, Attempts: 3}, step.NewWork(0, false), time.Unix(100, 0)
 		for effect := f.Meet(w, insert, now); effect.GivesError(); effect = f.Meet(w, insert, now) {
@@ -130,7 +132,7 @@ func TestOutageUsesUpDeliveries(t *testing.T) {
 			}
 			now = now.Add(test.pause(f.Refusals.Max()))
 		}
-		if isLost := test.limit > 0 && min(f.Refusals.Max(), test.requeues) >= test.limit; isLost != test.isLost || f.HasEndedByTime() != test.endsByTime {
+		if f.Refusals.Max() != test.attempts || f.HasEndedByTime() != test.endsByTime {
 			t.Errorf("%s: it lasts for %d attempts, and HasEndedByTime is %v", test.name, f.Refusals.Max(), f.HasEndedByTime())
 		}
 	}

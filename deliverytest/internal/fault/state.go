@@ -130,9 +130,13 @@ func (f *State) refuse(s step.Step, now time.Time) {
 
 // endIfDue ends an outage that has had its attempts, unless those are so quick that the broker's limit is at stake.
 func (f *State) endIfDue() {
-	d, attempts := &f.deliveries, f.Refusals.Max()
-	hasChangedWays := attempts-d.attempts >= max(d.most+1, f.Attempts-1) // it now tries in place, or lets the broker wait
-	if attempts >= f.Attempts && (!d.areLimited() || hasChangedWays || d.paused() >= briefOutage) {
+	switch d, attempts := &f.deliveries, f.Refusals.Max(); {
+	case attempts < f.Attempts: // a bounded retry may still give up
+	case !d.areLimited(): // the broker will not drop the message, or has done so
+		f.Phase = Over
+	case attempts-d.attempts >= max(d.most+1, f.Attempts-1): // the consumer now tries in place, or lets the broker wait
+		f.Phase = Over
+	case d.paused() >= briefOutage: // it has outlasted the outage
 		f.Phase = Over
 	}
 }
