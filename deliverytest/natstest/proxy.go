@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 	"net"
 	"strconv"
@@ -225,14 +226,15 @@ func (x *connection) acknowledge(o operation) error {
 		return x.forward(o)
 	case "-NAK":
 		x.gate.Note("asks for the message again")
-		const longest, delay = 200 * time.Millisecond, `-NAK {"delay":200000000}` // in place of any longer one
+		const delay = 200 * time.Millisecond // in place of any other
 		requeue := step.Requeue{Limit: x.limitOf(o.args[0]), IsDelayed: rest != ""}
 		if requeue.IsDelayed {
 			var asked natsd.ConsumerNakOptions
 			json.Unmarshal([]byte(rest), &asked) // any other form counts as no wait
 			x.skip(asked.Delay)
-			requeue.Skipped = asked.Delay - longest
-			o.raw = []byte("PUB " + strings.Join(o.args, " ") + " " + strconv.Itoa(len(delay)) + "\r\n" + delay + "\r\n")
+			requeue.Skipped = asked.Delay - delay
+			body := fmt.Sprintf(`-NAK {"delay":%d}`, delay)
+			o.raw = fmt.Appendf(nil, "PUB %s %d\r\n%s\r\n", strings.Join(o.args, " "), len(body), body)
 		}
 		x.gate.Requeued(requeue)
 	case "+TERM":
