@@ -213,7 +213,8 @@ func (s *session) perform(r request) (reply value, err error) {
 		return reply, errOver
 	case step.Down:
 		after(answer)
-		return reply, s.reset()
+		step.Reset(s.socket)
+		return reply, errOver
 	case step.Fail:
 		if reply = (value{kind: failure, text: "ERR " + step.InjectedFailure}); r.isTx {
 			reply.text = "EXECABORT Transaction discarded because of: " + step.InjectedFailure
@@ -229,7 +230,8 @@ func (s *session) perform(r request) (reply value, err error) {
 	case err != nil:
 		return reply, err
 	case verdict == step.Fail:
-		return reply, s.reset()
+		step.Reset(s.socket)
+		return reply, errOver
 	case verdict == step.Cut:
 		return reply, errOver
 	}
@@ -258,12 +260,4 @@ func (s *session) askGate(r request) (step.Verdict, step.After) {
 	default:
 	}
 	return verdict, after
-}
-
-// reset ends the connection as a broken network does.
-func (s *session) reset() error {
-	if tcp, ok := s.socket.(*net.TCPConn); ok {
-		tcp.SetLinger(0)
-	}
-	return errOver
 }
