@@ -114,13 +114,17 @@ func closedCases() []testCase {
 	)
 }
 
-// TestClosed also has the programs built by each Go in DELIVERYLINT_TOOLCHAINS.
+// With isLong, TestClosed also has the programs built by each Go in DELIVERYLINT_TOOLCHAINS.
 func TestClosed(t *testing.T) {
 	_, postgres := server(t)
 	source, _ := os.Getwd()
 	env := []string{postgres, rabbit(t), sourceVariable + "=" + source}
 	t.Run("local", func(t *testing.T) { runCases(t, closedCases(), isLong, env...) })
-	for _, toolchain := range strings.Fields(os.Getenv("DELIVERYLINT_TOOLCHAINS")) {
+	var toolchains []string
+	if isLong { // each compiles the clients again; the library's own tests close a smaller program with them
+		toolchains = strings.Fields(os.Getenv("DELIVERYLINT_TOOLCHAINS"))
+	}
+	for _, toolchain := range toolchains {
 		t.Run(toolchain, func(t *testing.T) {
 			env := append(env[:3:3], "GOTOOLCHAIN="+toolchain)
 			child{name: "pay mail", dir: t.TempDir(), env: env}.expect(t, "mail.test:587") // the others then share its compiled packages
