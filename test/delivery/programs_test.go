@@ -95,7 +95,7 @@ func rabbitCases() []testCase {
 		program("amqp consumer checks-first", firstMessage+"^duplicate_race", "if two replicas get message 1 at once, lockers.free is 8"),
 		program("amqp relay none TICK=20ms", "", ""),
 		program("amqp relay none TICK=1s", "", ""),
-		program("amqp relay never-reconnects", "request_2/^cut", `never gets .*"b2"`),
+		program("amqp relay never-reconnects", "request_2/^cut", "does not try to connect to RabbitMQ again"),
 		program("amqp relay own-queue", "", ""),
 		program("amqp relay no-lock TICK=1s", firstRequest+"^two_relays", receiptTwice),
 		program("amqp relay mark-first", "", receiptLost),
