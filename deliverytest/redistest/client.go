@@ -100,7 +100,7 @@ func (c *client) seed(words []string) error {
 	if _, err := through.do(selecting(command.db)...); err != nil {
 		return err
 	}
-	reply, _, err := c.run(through, request{commands: []cmd{command}})
+	reply, _, err := c.run(through, request{commands: []cmd{command}, db: command.db})
 	if reply.isFailure() {
 		return fmt.Errorf("%s fails: %s", command.verb, reply.text)
 	}

@@ -15,27 +15,29 @@ import (
 
 // This file reads what keys hold, and turns that into rows.
 
-// readScript gets the database and the name of each key. It returns their types, their milliseconds left, and their data.
-const readScript = `
-	local reads = {string = {'GET'}, hash = {'HGETALL'}, set = {'SMEMBERS'}, list = {'LRANGE', 0, -1},
-		zset = {'ZRANGE', 0, -1, 'WITHSCORES'}, stream = {'XRANGE', '-', '+'}}
-	local contents = {}
-	for i = 1, #ARGV, 2 do
-		redis.call('SELECT', ARGV[i])
-		local name = ARGV[i + 1]
-		local kind = redis.call('TYPE', name).ok
-		local read = reads[kind] or {'DUMP'}
-		contents[#contents + 1] = {kind, redis.call('PTTL', name), redis.call(read[1], name, unpack(read, 2)) or ''}
-	end
-	return contents`
+// A reader is the command for the data of one type. The key goes between its verb and its other arguments.
+type reader struct {
+	typeName, verb string
+	more           []string
+}
 
-// reading returns the command whose reply [contentsOf] takes.
-func reading(keys []key) []string {
-	words := []string{"EVAL", readScript, "0"}
+// readers ends with the one for any other type.
+var readers = []reader{
+	{"string", "GET", nil}, {"hash", "HGETALL", nil}, {"set", "SMEMBERS", nil}, {"list", "LRANGE", []string{"0", "-1"}},
+	{"zset", "ZRANGE", []string{"0", "-1", "WITHSCORES"}}, {"stream", "XRANGE", []string{"-", "+"}}, {"", "DUMP", nil},
+}
+
+// reading returns the commands whose replies [contentsOf] takes. They belong in a transaction, in which no key expires.
+//
+// It tries each reader, and those for other types fail. A script could choose one, but before Redis 7.2 it has a later clock than its transaction.
+func reading(keys []key) (commands [][]string) {
 	for _, k := range keys {
-		words = append(words, strconv.Itoa(k.db), k.name)
+		commands = append(commands, selecting(k.db), []string{"TYPE", k.name}, []string{"PTTL", k.name})
+		for _, r := range readers {
+			commands = append(commands, append([]string{r.verb, k.name}, r.more...))
+		}
 	}
-	return words
+	return commands
 }
 
 // A content is what a key holds.
@@ -46,14 +48,18 @@ type content struct {
 	deadline time.Time
 }
 
-// contentsOf decodes the reply to [reading], which was sent after the given time.
-func contentsOf(keys []key, reply value, sent time.Time) (map[key]content, error) {
-	if len(reply.items) != len(keys) || reply.isFailure() {
-		return nil, fmt.Errorf("reading keys: %s", reply.text)
-	}
+// contentsOf decodes the replies to [reading], which was sent after the given time.
+func contentsOf(keys []key, replies []value, sent time.Time) (map[key]content, error) {
 	contents := map[key]content{}
-	for i, k := range keys {
-		typeName, left, data := reply.items[i].items[0].text, reply.items[i].items[1].text, reply.items[i].items[2]
+	for _, k := range keys {
+		selected, typeName, left, tried := replies[0], replies[1].text, replies[2].text, replies[3:]
+		data := tried[slices.IndexFunc(readers, func(r reader) bool { return r.typeName == typeName || r.typeName == "" })]
+		replies = tried[len(readers):]
+		for _, needed := range []value{selected, data} {
+			if needed.isFailure() {
+				return nil, fmt.Errorf("reading keys: %s", needed.text)
+			}
+		}
 		var c content
 		if typeName != "none" {
 			row := map[string]any{"key": result.TextOf([]byte(k.name)), "value": jsonOf(typeName, data)}
@@ -84,7 +90,7 @@ func jsonOf(typeName string, data value) any {
 	case "hash":
 		return objectOf(texts, scalarOf)
 	case "zset":
-		return objectOf(texts, scoreOf)
+		return objectOf(flatten(data), scoreOf)
 	case "set":
 		slices.Sort(texts)
 		return listOf(texts)
@@ -99,6 +105,18 @@ func jsonOf(typeName string, data value) any {
 	default: // the type of a module
 		return result.TextOf([]byte(data.text))
 	}
+}
+
+// flatten returns the members and scores of a sorted set in turn. RESP3 has them in pairs.
+func flatten(data value) (texts []string) {
+	for _, item := range data.items {
+		if item.kind == array {
+			texts = append(texts, item.texts()...)
+		} else {
+			texts = append(texts, item.text)
+		}
+	}
+	return texts
 }
 
 func listOf(texts []string) (list []any) {

@@ -16,6 +16,8 @@ import (
 // A request is what the server runs at once: one command, or those of a transaction.
 type request struct {
 	commands []cmd
+	// db is the database that is selected after them.
+	db int
 	// isTx reports whether the server has queued them, and isWatching whether their client watches any key.
 	isTx, isWatching bool
 }

@@ -1,7 +1,9 @@
 package redistest
 
 import (
+	"fmt"
 	"maps"
+	"slices"
 	"time"
 )
 
@@ -51,7 +53,8 @@ func (r request) trigger() []string {
 // contents is nil if the server has not run r.
 func writeAndRead(through *conn, r request) (reply value, contents map[key]content, err error) {
 	keys, sent := r.keys(), time.Now()
-	commands := [][]string{reading(keys), {"EXEC"}}
+	added := append(reading(keys), selecting(r.db))
+	commands := append(added, []string{"EXEC"})
 	switch {
 	case r.isTx:
 	case r.isWatching: // a transaction would end that
@@ -65,14 +68,14 @@ func writeAndRead(through *conn, r request) (reply value, contents map[key]conte
 		return reply, nil, err
 	}
 	reply = replies[len(replies)-1]
-	switch last := len(reply.items) - 1; {
-	case last < 0 && r.isTx: // a watched key has changed, or a command was not queued
+	switch own := len(reply.items) - len(added); {
+	case own < 0 && r.isTx: // a watched key has changed, or a command was not queued
 		return reply, nil, nil
-	case last < 0:
+	case own < 0:
 		return replies[1], nil, nil
 	default:
-		contents, err = contentsOf(keys, reply.items[last], sent)
-		if reply.items = reply.items[:last]; !r.isTx {
+		contents, err = contentsOf(keys, reply.items[own:], sent)
+		if reply.items = reply.items[:own]; !r.isTx {
 			reply = reply.items[0]
 		}
 		return reply, contents, err
@@ -85,11 +88,15 @@ func (s *server) readInto(contents map[key]content, keys []key) error {
 		return nil
 	}
 	sent := time.Now()
-	reply, err := s.admin.do(reading(keys)...)
+	replies, err := s.admin.exchange(slices.Concat([][]string{{"MULTI"}}, reading(keys), [][]string{{"EXEC"}})...)
 	if err != nil {
 		return err
 	}
-	more, err := contentsOf(keys, reply, sent)
+	reply := replies[len(replies)-1]
+	if reply.isFailure() {
+		return fmt.Errorf("reading keys: %s", reply.text)
+	}
+	more, err := contentsOf(keys, reply.items, sent)
 	maps.Copy(contents, more)
 	return err
 }

@@ -79,6 +79,17 @@ func TestExpiredKeyStays(t *testing.T) {
 	expectRows(t, s, `redis:aa {"(expires)":true,"key":"aa","value":1}; redis:cc {"key":"cc","value":2}`)
 }
 
+// The script takes longer than the key lives, as any command may on a busy machine.
+func TestKeyThatExpiresWithinItsRequest(t *testing.T) {
+	for _, protocol := range []string{"2", "3"} {
+		s := newServer(t)
+		p := newProcess(t, s, nil)
+		p.send("HELLO " + protocol + "; SELECT 1; MULTI; SET aa 1 PX 2; ZADD bb 1.5 x 2 y; SELECT 2; EVAL string.rep(1,1e7) 0; EXEC")
+		expectRows(t, s, `redis:aa@1 {"(expires)":true,"key":"aa","value":1}; redis:bb@1 {"key":"bb","value":{"x":1.5,"y":2}}`)
+		p.expect("SET cc 1; SELECT 2; EXISTS cc", "OK; OK; 1")
+	}
+}
+
 func TestAge(t *testing.T) {
 	const keys = "SET aa 1 EX 60; SET bb 1 EX 600; SET day 1 EX 86400; SET ever 1; "
 	s := newServer(t)

@@ -163,7 +163,7 @@ func (s *session) handle(words []string) error {
 		s.reply(value{kind: failure, text: "NOSCRIPT No matching script. Please use EVAL."})
 		return err
 	}
-	_, err = s.perform(request{commands: []cmd{c}, isWatching: s.isWatching})
+	_, err = s.perform(request{commands: []cmd{c}, db: db, isWatching: s.isWatching})
 	return err
 }
 
@@ -197,7 +197,7 @@ func (s *session) forward(c cmd) error {
 
 func (s *session) commit() error {
 	tx := s.tx
-	reply, err := s.perform(request{commands: tx.commands, isTx: true, isWatching: s.isWatching})
+	reply, err := s.perform(request{commands: tx.commands, db: tx.db, isTx: true, isWatching: s.isWatching})
 	if s.tx, s.isWatching = nil, false; len(reply.items) > 0 {
 		s.db = tx.db
 	}
