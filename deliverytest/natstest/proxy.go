@@ -226,7 +226,7 @@ func (x *connection) acknowledge(o operation) error {
 		return x.forward(o)
 	case "-NAK":
 		x.gate.Note("asks for the message again")
-		const delay = 200 * time.Millisecond // in place of any other
+		const delay = 200 * time.Millisecond // replaces the delay that the consumer asks for
 		requeue := step.Requeue{Limit: x.limitOf(o.args[0]), IsDelayed: rest != ""}
 		if requeue.IsDelayed {
 			var asked natsd.ConsumerNakOptions

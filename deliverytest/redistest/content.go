@@ -29,7 +29,8 @@ var readers = []reader{
 
 // reading returns the commands whose replies [contentsOf] takes. They belong in a transaction, in which no key expires.
 //
-// It tries each reader, and those for other types fail. A script could choose one, but before Redis 7.2 it has a later clock than its transaction.
+// The type of a key is not known yet, so all readers are sent, and those for other types fail. A script could choose the
+// right one. But older servers, such as Redis 7.0, read the clock again when a script starts, so a key could expire before it is read.
 func reading(keys []key) (commands [][]string) {
 	for _, k := range keys {
 		commands = append(commands, selecting(k.db), []string{"TYPE", k.name}, []string{"PTTL", k.name})
