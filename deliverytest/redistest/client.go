@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"strconv"
 	"strings"
 	"sync/atomic"
 
@@ -104,9 +103,6 @@ func (c *client) seed(words []string) error {
 	if reply.isFailure() {
 		return fmt.Errorf("%s fails: %s", command.verb, reply.text)
 	}
-	if command.verb == "SELECT" && err == nil {
-		db, _ := strconv.Atoi(words[1])
-		c.seedDB.Store(int64(db))
-	}
+	c.seedDB.Store(int64(command.dbAfter()))
 	return err
 }

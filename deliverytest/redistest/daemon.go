@@ -24,8 +24,11 @@ const (
 	howToInstall = "Install Redis 6 or later, or Valkey, as with \"apt-get install redis-server\" or \"brew install valkey\", or set " + variable + " to the path of that program"
 )
 
+// databases is how many a server has.
+const databases = 1024
+
 var settings = []string{
-	"--save", "", "--appendonly", "no", "--databases", "1024", "--loglevel", "warning",
+	"--save", "", "--appendonly", "no", "--databases", strconv.Itoa(databases), "--loglevel", "warning",
 	"--notify-keyspace-events", "EA", // see [keyspace]
 	"--rename-command", "MIGRATE", "", // a script could reach another server with it
 }

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"io"
 	"net"
-	"strconv"
 	"strings"
 	"time"
 
@@ -176,11 +175,9 @@ func (s *session) forward(c cmd) error {
 	switch s.reply(reply); {
 	case reply.isFailure():
 	case s.tx != nil && reply.is("QUEUED"):
-		if s.tx.commands = append(s.tx.commands, c); c.verb == "SELECT" {
-			s.tx.db, _ = strconv.Atoi(c.words[1])
-		}
+		s.tx.commands, s.tx.db = append(s.tx.commands, c), c.dbAfter()
 	case c.verb == "SELECT":
-		s.db, _ = strconv.Atoi(c.words[1])
+		s.db = c.dbAfter()
 	case c.verb == "MULTI":
 		s.tx = &transaction{db: s.db}
 	case c.verb == "WATCH":

@@ -66,6 +66,8 @@ func TestSteps(t *testing.T) {
 		{"script", "EVALSHA " + sha + " 1 job:1; EVAL return(1) 1 job:1; EVALSHA " + sha + " 1 job:2", "NOSCRIPT; 1; 1", "EVAL job:* writes 0, EVAL job:* writes 0"},
 		{"databases", "SELECT 100; INCR aa; MULTI; SELECT 2; INCR aa; EXEC; GET aa; SELECT x; GET aa", "OK; 1; OK; QUEUED; QUEUED; [OK 1]; 1; ERR; 1",
 			"INCR aa@100 writes 1, EXEC aa@2 writes 1, GET aa@2 1, GET aa@2 1"},
+		{"no such database", "SELECT 1; MULTI; INCR aa; SELECT 2; SELECT x; SELECT 1024; SELECT -1; SELECT 03; INCR aa; EXEC; INCR aa; SELECT 2; GET aa",
+			"OK; OK; QUEUED; QUEUED; QUEUED; QUEUED; QUEUED; QUEUED; QUEUED; [1 OK ERR ERR ERR ERR 1]; 2; OK; 2", "EXEC aa@1 writes 2, INCR aa@2 writes 1, GET aa@2 1"},
 		{"publish", "PUBLISH news x", "1", "publish news 0"},
 		{"unknown verb", "EVALUATE aa; PING", "ERR; PONG", ""},
 	} {

@@ -137,6 +137,18 @@ func (c cmd) isScript() bool {
 	return slices.Contains([]string{"EVAL", "EVALSHA", "FCALL"}, strings.TrimSuffix(c.verb, "_RO"))
 }
 
+// dbAfter returns the database that is selected after c. It needs no reply, which a queued command does not have yet.
+func (c cmd) dbAfter() int {
+	if c.verb != "SELECT" || len(c.words) != 2 {
+		return c.db
+	}
+	db, _ := strconv.Atoi(c.words[1])
+	if isPlain := strconv.Itoa(db) == c.words[1]; !isPlain || db < 0 || db >= databases { // the server refuses it
+		return c.db
+	}
+	return db
+}
+
 // takesKey reports whether c sets a key only if there is none.
 func (c cmd) takesKey() bool {
 	isNX := func(word string) bool { return strings.EqualFold(word, "NX") }
