@@ -1,9 +1,7 @@
 package redistest
 
 import (
-	"fmt"
 	"maps"
-	"slices"
 	"time"
 )
 
@@ -88,13 +86,12 @@ func (s *server) readInto(contents map[key]content, keys []key) error {
 		return nil
 	}
 	sent := time.Now()
-	replies, err := s.admin.exchange(slices.Concat([][]string{{"MULTI"}}, reading(keys), [][]string{{"EXEC"}})...)
-	if err != nil {
+	if _, err := s.admin.exchange(append([][]string{{"MULTI"}}, reading(keys)...)...); err != nil {
 		return err
 	}
-	reply := replies[len(replies)-1]
-	if reply.isFailure() {
-		return fmt.Errorf("reading keys: %s", reply.text)
+	reply, err := s.admin.do("EXEC")
+	if err != nil {
+		return err
 	}
 	more, err := contentsOf(keys, reply.items, sent)
 	maps.Copy(contents, more)
