@@ -28,15 +28,17 @@ var readers = []reader{
 }
 
 // reading returns the commands whose replies [contentsOf] takes. They belong in a transaction, in which no key expires.
+// Redis 6.0 may not hold to that, so the type comes last: a key that still has one was there for the other reads.
 //
 // The type of a key is not known yet, so all readers are sent, and those for other types fail. A script could choose the
 // right one. But older servers, such as Redis 7.0, read the clock again when a script starts, so a key could expire before it is read.
 func reading(keys []key) (commands [][]string) {
 	for _, k := range keys {
-		commands = append(commands, selecting(k.db), []string{"TYPE", k.name}, []string{"PTTL", k.name})
+		commands = append(commands, selecting(k.db))
 		for _, r := range readers {
 			commands = append(commands, append([]string{r.verb, k.name}, r.more...))
 		}
+		commands = append(commands, []string{"PTTL", k.name}, []string{"TYPE", k.name})
 	}
 	return commands
 }
@@ -53,13 +55,12 @@ type content struct {
 func contentsOf(keys []key, replies []value, sent time.Time) (map[key]content, error) {
 	contents := map[key]content{}
 	for _, k := range keys {
-		selected, typeName, left, tried := replies[0], replies[1].text, replies[2].text, replies[3:]
+		tried, rest := replies[1:], replies[1+len(readers):] // the first is that to SELECT
+		left, typeName := rest[0].text, rest[1].text
+		replies = rest[2:]
 		data := tried[slices.IndexFunc(readers, func(r reader) bool { return r.typeName == typeName || r.typeName == "" })]
-		replies = tried[len(readers):]
-		for _, needed := range []value{selected, data} {
-			if needed.isFailure() {
-				return nil, fmt.Errorf("reading keys: %s", needed.text)
-			}
+		if data.isFailure() {
+			return nil, fmt.Errorf("reading keys: %s", data.text)
 		}
 		var c content
 		if typeName != "none" {

@@ -90,6 +90,26 @@ func TestKeyThatExpiresWithinItsRequest(t *testing.T) {
 	}
 }
 
+// A server that keeps its clock running in a transaction may let a key expire between any two reads.
+func TestKeyThatExpiresWhileItIsRead(t *testing.T) {
+	s, keys := newServer(t), []key{{name: "aa"}}
+	reads := reading(keys)
+	for at := range len(reads) + 1 {
+		replies, err := s.admin.exchange(slices.Concat(commandsOf("SET aa 1 EX 9"), reads[:at], commandsOf("DEL aa"), reads[at:])...)
+		if err != nil {
+			t.Fatal(err)
+		}
+		want := ""
+		if at == len(reads) {
+			want = `{"(expires)":true,"key":"aa","value":1}`
+		}
+		contents, err := contentsOf(keys, slices.Delete(replies[1:], at, at+1), time.Now())
+		if got := contents[keys[0]].row; err != nil || got != want {
+			t.Errorf("after %d reads, the row is %q, %v; want %q", at, got, err, want)
+		}
+	}
+}
+
 func TestAge(t *testing.T) {
 	const keys = "SET aa 1 EX 60; SET bb 1 EX 600; SET day 1 EX 86400; SET ever 1; "
 	s := newServer(t)
