@@ -1,6 +1,7 @@
 package delivery
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"fmt"
@@ -45,6 +46,11 @@ func acceptCases() []testCase {
 	const why = "the test knows"
 	return []testCase{
 		{name: "copy", only: "message_1/duplicate$", fails: `sms gets a second copy of \{"body": "now open"\}`, test: messages(plain)},
+		{name: "copyFromGoroutine", only: "message_1/duplicate$", fails: `publish sms  \[accept_test.go:\d+\]`, test: messages(newService("", func(ctx context.Context, a *app, e event) error {
+			sent := make(chan error)
+			go func() { sent <- a.Publish("sms", e.Status) }()
+			return cmp.Or(<-sent, setStatus(ctx, a, e))
+		}))},
 		{name: "copyAccepted", test: messages(plain.Accept("copies of sms", why))},
 		{name: "copyWithNewID", fails: "sms gets the extra message", test: messages(traced.Accept("copies of sms", why))},
 		{name: "copyWithIgnoredID", test: messages(untraced.Accept("copies of sms", why))},

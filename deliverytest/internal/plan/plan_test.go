@@ -122,6 +122,10 @@ func TestTrials(t *testing.T) {
 		{name: "an early acknowledgement", question: Messages, ref: program(1, &step.Delivery{}, ack, "UPDATE a"), want: `
 			1/crash at UPDATE a; 1/failure at UPDATE a; 1/outage at UPDATE a; 1/crash at acknowledgement; 1/duplicate; 1/late answer at UPDATE a`,
 			note: `the program acknowledges before its work or not at all, so that nothing shows when a replica is done. These races are left out: "duplicate race"`},
+		{name: "no acknowledgement", question: Messages, ref: program(2, &step.Delivery{}, "SELECT a"), want: `
+			1/crash at SELECT a; 1/failure at SELECT a; 1/outage at SELECT a; 1/duplicate; 1/late duplicate; 2/duplicate; 2/restart at SELECT a`,
+			note: "message 2 is handled just as message 1 is, which gets the faults for both; " +
+				"no backlog, shutdown or cut connection is tried, since those need an acknowledgement after the work"},
 		{name: "a relay that only a fault wakes", question: Requests, ref: fallback, want: `
 			request 1/crash at publish t; request 1/failure at publish t; request 1/outage at publish t
 			request 1 after a failure/crash at relay publish t; request 1 after a failure/failure at relay publish t; request 1/late answer at publish t`},
