@@ -55,12 +55,14 @@ type content struct {
 func contentsOf(keys []key, replies []value, sent time.Time) (map[key]content, error) {
 	contents := map[key]content{}
 	for _, k := range keys {
-		tried, rest := replies[1:], replies[1+len(readers):] // the first is that to SELECT
+		selected, tried, rest := replies[0], replies[1:], replies[1+len(readers):]
 		left, typeName := rest[0].text, rest[1].text
 		replies = rest[2:]
 		data := tried[slices.IndexFunc(readers, func(r reader) bool { return r.typeName == typeName || r.typeName == "" })]
-		if data.isFailure() {
-			return nil, fmt.Errorf("reading keys: %s", data.text)
+		for _, needed := range []value{selected, data} {
+			if needed.isFailure() {
+				return nil, fmt.Errorf("reading keys: %s", needed.text)
+			}
 		}
 		var c content
 		if typeName != "none" {
