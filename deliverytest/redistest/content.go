@@ -28,7 +28,7 @@ var readers = []reader{
 }
 
 // reading returns the commands whose replies [contentsOf] takes. They belong in a transaction, in which no key expires.
-// Redis 6.0 may not hold to that, so the type comes last: a key that still has one was there for the other reads.
+// Redis 6.0 may let one expire even there, so TYPE comes last: a key that still exists then has existed for all earlier reads.
 //
 // The type of a key is not known yet, so all readers are sent, and those for other types fail. A script could choose the
 // right one. But older servers, such as Redis 7.0, read the clock again when a script starts, so a key could expire before it is read.

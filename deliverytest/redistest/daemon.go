@@ -24,7 +24,7 @@ const (
 	howToInstall = "Install Redis 6 or later, or Valkey, as with \"apt-get install redis-server\" or \"brew install valkey\", or set " + variable + " to the path of that program"
 )
 
-// databases is how many a server has.
+// databases is the number of databases on each server.
 const databases = 1024
 
 var settings = []string{

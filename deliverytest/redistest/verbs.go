@@ -143,7 +143,8 @@ func (c cmd) dbAfter() int {
 		return c.db
 	}
 	db, _ := strconv.Atoi(c.words[1])
-	if isPlain := strconv.Itoa(db) == c.words[1]; !isPlain || db < 0 || db >= databases { // the server refuses it
+	isCanonical, exists := strconv.Itoa(db) == c.words[1], 0 <= db && db < databases
+	if !isCanonical || !exists { // The server refuses such a SELECT, even that of "03".
 		return c.db
 	}
 	return db
