@@ -19,8 +19,8 @@ import (
 
 const (
 	// latest is the number of the last release's folder, which is current.
-	latest  = 17
-	current = "testdata/v17"
+	latest  = 18
+	current = "testdata/v18"
 
 	service = "testdata/v1/rules"
 )

@@ -37,6 +37,9 @@
 //	v16     5604d7c7  nothing new                       service/baseline.yml
 //	v17     654814207 recorded files, and the names in  service, twins; the others are
 //	                  Accept, Ignore and DeadLetters    in test/delivery/testdata/v1
+//	v18     ec612eb84 topics, tables and calls in       service, twins, owned, called;
+//	                  entries, rows by Owner, recorded  the others are in
+//	                  files 2, the patterns in StopAt   test/delivery/testdata/v2
 //
 // A fingerprints.json is an extract of that release's JSON report. The services called
 // and claimed have the outbox and the inbox of a fix, and rows.sql has what they stored.
@@ -44,6 +47,7 @@
 // testdata/calls, whose service has a publish for each kind of argument. Its messages.txt is
 // what it sends for "1000" and "order-2", and v8.sql, v9/called/rows.sql and v10.sql are what it
 // stores instead once fixed. v10/called/rows.sql is v8.sql after the update to "/text".
+// The service owned has an outbox that it calls, and rows of several owners.
 //
 // testdata/answers has a service, and the file that each release wrote when all its
 // questions were answered with fine.

@@ -66,3 +66,26 @@ func TestUpgradeFromV8(t *testing.T) {
 		t.Errorf("the stream should have b1 and then b2:\n%s", sent)
 	}
 }
+
+// TestUpgradeFromV18 regenerates the outbox that commit ec612eb84 has written. It must send the
+// rows of its owner and those without one, in their order, and leave the row of another owner.
+func TestUpgradeFromV18(t *testing.T) {
+	t.Parallel()
+	const fixture = "../compat/testdata/v18/owned"
+	dir := copyFixture(t, fixture)
+	write(t, filepath.Join(dir, "driver.go"), "package main\n"+importDriver)
+	run(t, dir, nil, build(t), "scaffold", "outbox", "-force")
+
+	db, dsn := shopDatabase(t, "postgres", servers.Postgres(t))
+	_, err := db.Exec(read(t, fixture+"/outbox/outbox.up.sql") + read(t, fixture+"/rows.sql"))
+	must(t, err)
+	for _, relay := range []struct{ owner, want string }{{"example.org/wired/outbox", "o1 n1 o2"}, {"payroll", "p1"}} {
+		var want string
+		for id := range strings.FieldsSeq(relay.want) {
+			want += "placed ann " + id + ` [{"tenant" "north"}]` + "\n"
+		}
+		if got := run(t, dir, []string{"DSN=" + dsn, "OWNER=" + relay.owner}, "go", "run", "."); got != want {
+			t.Errorf("the relay of %s sent:\n%swant:\n%s", relay.owner, got, want)
+		}
+	}
+}

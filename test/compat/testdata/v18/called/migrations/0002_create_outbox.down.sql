@@ -1,0 +1,3 @@
+-- Unpublished messages are lost with the table.
+DROP TABLE outbox_relay;
+DROP TABLE outbox;

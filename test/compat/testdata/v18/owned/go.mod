@@ -1,0 +1,3 @@
+module example.org/wired
+
+go 1.24
