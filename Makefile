@@ -237,7 +237,7 @@ clients:
 docs:
 	$(GO) test ./internal/fix/scaffold -run Recipe -update
 	$(GO) test ./internal/result/example -run Excerpts -update
-	$(GO) test ./internal/cli/docgen -update
+	$(GO) test ./internal/result/docgen -update
 	$(GO) test ./internal/run/settings -run Schema -update
 	$(GO) test ./test/project -run CommandReference -update
 

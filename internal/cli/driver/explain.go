@@ -12,9 +12,9 @@ import (
 
 	"github.com/deliverylint/deliverylint/analyzers"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
-	"github.com/deliverylint/deliverylint/internal/cli/docgen"
 	"github.com/deliverylint/deliverylint/internal/cli/report"
 	"github.com/deliverylint/deliverylint/internal/result/category"
+	"github.com/deliverylint/deliverylint/internal/result/docgen"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 	"github.com/deliverylint/deliverylint/internal/result/obligation"
 	"github.com/deliverylint/deliverylint/internal/run/settings"

@@ -7,8 +7,8 @@ import (
 
 	"github.com/deliverylint/deliverylint"
 	"github.com/deliverylint/deliverylint/analyzers"
-	"github.com/deliverylint/deliverylint/internal/cli/docgen"
 	"github.com/deliverylint/deliverylint/internal/cli/report"
+	"github.com/deliverylint/deliverylint/internal/result/docgen"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 	"github.com/deliverylint/deliverylint/internal/result/rulename"
 )
