@@ -17,6 +17,8 @@ type Flow struct {
 	Entry string
 	// Programs lists the main packages whose programs have that function.
 	Programs []string
+	// IsUncalled reports whether no program is known to call that function, although it may implement an interface.
+	IsUncalled bool
 	// Calls holds the calls that the paths of the steps refer to.
 	Calls []Call
 	// Steps are in execution order.
@@ -172,6 +174,8 @@ type Outcomes struct {
 	// AfterRefusal are the steps that may run if it takes no effect. For the change of a handler, Excluded are the
 	// later steps that never run once it has taken effect, and Answers the events that a duplicate sends again as they were.
 	AfterRefusal, Excluded, Answers []int
+	// MarkedBy are, for a publish or external call after an insert that ignores a conflict, the updates that follow only its success.
+	MarkedBy []int
 	// Rejections are the requests for a redelivery that may follow its failure, and perhaps its success too.
 	Rejections []int
 	// FailsCommit reports whether its error is dropped, but makes the commit of its transaction fail, as in PostgreSQL.

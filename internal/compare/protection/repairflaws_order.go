@@ -118,6 +118,9 @@ func (x *extractor) runsOutsideRelays(f *ir.Func) bool {
 		return slicex.Map(slices.DeleteFunc(slices.Clone(callsOf(g)), x.isOfRelay), func(c ir.Call) *ir.Func { return c.Func })
 	}
 	beginsRun := func(g *ir.Func) bool {
+		if x.mayBeCalled(f) && !g.Synthetic && !x.mayBeCalled(g) { // g is not among the ways in which a program runs f
+			return false
+		}
 		return x.IsHandler(g) || len(callsOf(g)) == 0 && (!g.Synthetic || strings.HasSuffix(g.Symbol, "$bound"))
 	}
 	return cfg.Reaches(beginsRun, callers, f)

@@ -24,6 +24,17 @@ func (l located) isAt(pos token.Position) bool {
 	return slices.ContainsFunc(l.step.Path, func(i int) bool { return l.flow.Calls[i].IsOnLine(pos) })
 }
 
+// WithoutUncalled returns the flows that a program is known to run.
+func WithoutUncalled(flows []Flow) []Flow {
+	return slices.DeleteFunc(slices.Clone(flows), func(f Flow) bool { return f.IsUncalled })
+}
+
+// IsUncalledAt reports whether the call at pos has steps, but only in flows that no program is known to run.
+func IsUncalledAt(flows []Flow, pos token.Position) bool {
+	steps := stepsAt(flows, pos)
+	return len(steps) > 0 && !slices.ContainsFunc(steps, func(l located) bool { return !l.flow.IsUncalled })
+}
+
 // FollowsClaim reports whether a duplicate skips each step at pos, because an earlier step has recorded the message.
 func FollowsClaim(flows []Flow, pos token.Position) bool {
 	return !slices.ContainsFunc(stepsAt(flows, pos), func(l located) bool {

@@ -48,6 +48,9 @@ const (
 	// Answer is an event that is published whether an insert adds its row or finds it. The first delivery
 	// may have ended between the two, so a duplicate has reason to publish it again.
 	Answer
+	// Unfinished is work that the refused row's state skips once a later write has recorded it as done.
+	// A duplicate then only finishes what the first delivery has left.
+	Unfinished
 )
 
 // UnheededWork returns the work that may be done although a conditional write at pos, in the new revision, changes no row.
@@ -94,8 +97,31 @@ func (l located) relation(i int) Relation {
 		return OnlyOnRefusal
 	case slices.Contains(l.step.Answers, i):
 		return Answer
+	case l.recordsCompletionOf(i):
+		return Unfinished
 	}
 	return Regardless
+}
+
+// recordsCompletionOf reports whether the row that l inserts has a state that admits step i of its flow,
+// and gets one that skips this step once it has succeeded:
+//
+//	if notice.Status == "sent" { return nil }
+//	push(notice)
+//	UPDATE notices SET status = 'sent' WHERE ...
+func (l located) recordsCompletionOf(i int) bool {
+	work := &l.flow.Steps[i]
+	for _, a := range work.Admissions {
+		admits := func(state string) bool { return a.answerFor(state).Match == sqltext.MayPass }
+		skipsWork := func(mark int) bool {
+			s := &l.flow.Steps[mark]
+			return sameTable(s.Target, a.Table) && len(s.Stored) == 1 && s.Stored[0] != unknownState && a.answerFor(s.Stored[0]).Match == sqltext.Fails
+		}
+		if !a.IsVersion && sameTable(a.Table, l.step.Target) && slices.ContainsFunc(l.step.Stored, admits) && slices.ContainsFunc(work.MarkedBy, skipsWork) {
+			return true
+		}
+	}
+	return false
 }
 
 // skipsOnRefusal reports whether next never runs if s changes no row.
@@ -160,6 +186,21 @@ func (b *builder) setRelations(o *occurrence) {
 			o.Excluded = append(o.Excluded, i)
 		case refusesOnlyDuplicates && !readsID && slices.Contains(o.AfterRefusal, i) && b.sendsSameEvent(next):
 			o.Answers = append(o.Answers, i)
+		}
+	}
+}
+
+// setMarks sets the MarkedBy of o.
+func (b *builder) setMarks(o *occurrence) {
+	followsInsert := func(earlier *occurrence) bool {
+		return earlier.Conflict == sqltext.ConflictNothing && precedes(earlier, o)
+	}
+	if !o.Handled || o.Role != work && o.Role != publish || !slices.ContainsFunc(b.steps, followsInsert) {
+		return
+	}
+	for i, next := range b.steps {
+		if isUpdate := next.Role.writes() && next.Verb != verbInsert; isUpdate && precedes(o, next) && b.fateOf(o, outcome.Fails, next) == skipped {
+			o.MarkedBy = append(o.MarkedBy, i)
 		}
 	}
 }

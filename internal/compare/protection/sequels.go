@@ -184,6 +184,7 @@ func (b *builder) setSequels(o *occurrence) {
 		}
 	}
 	b.setRelations(o)
+	b.setMarks(o)
 	for _, next := range b.ends {
 		if next.Role != commit || b.concernsCommit(o, next) {
 			b.addSequel(o, next)

@@ -110,16 +110,28 @@ func (r *repair) weighDoubts() {
 	}
 }
 
+// firstDoubt returns the first doubt that holds both with and without the code that no program calls.
+// That code is no reason for a doubt, but it may dispel one: it can show which states the existing rows have.
 func (r *repair) firstDoubt() doubt {
+	called := *r
+	if !r.isUncalled() {
+		called.flows = protection.WithoutUncalled(r.flows)
+	}
 	for _, q := range questions {
-		if !q.appliesTo(r.old) {
+		if !q.appliesTo(r.old) || q.ask(r).Why == "" {
 			continue
 		}
-		if d := q.ask(r); d.Why != "" {
+		if d := q.ask(&called); d.Why != "" {
 			return d
 		}
 	}
 	return doubt{}
+}
+
+// isUncalled reports whether no program is known to call the code of r itself. If the finding matters at all,
+// something unseen runs that code, such as a framework by reflection, and may run other uncalled code too.
+func (r *repair) isUncalled() bool {
+	return protection.IsUncalledAt(r.Base.Flows, r.finding.Pos) || protection.IsUncalledAt(r.flows, r.Pos)
 }
 
 const settleOnce = "settle each message once on every path: acknowledge it after its work, and ask for it again after a failure"
@@ -129,21 +141,21 @@ func (r *repair) flawedSettlement() doubt {
 	if r.restsOnFlows { // its places are those of the handler's other steps
 		return doubt{}
 	}
-	return doubtIf(protection.SettlementFlaw(r.Now.Flows, r.Places), settleOnce)
+	return doubtIf(protection.SettlementFlaw(r.flows, r.Places), settleOnce)
 }
 
 // flawedState doubts a guard that names a state which no row can have.
 func (r *repair) flawedState() doubt {
-	return doubtIf(cmp.Or(protection.MisspelledState(r.Base.Flows, r.Now.Flows, r.Pos), protection.UnreachedState(r.Now.Flows, r.Pos)),
+	return doubtIf(cmp.Or(protection.MisspelledState(r.Base.Flows, r.flows, r.Pos), protection.UnreachedState(r.flows, r.Pos)),
 		"compare with a state that the program stores, in the same spelling")
 }
 
 // otherEvent doubts that an outbox write replaces the old publish.
 func (r *repair) otherEvent() doubt {
-	if tables := writtenTables(r.old); len(tables) > 0 && protection.StoresEventWithout(r.Now.Flows, r.Pos, tables) {
+	if tables := writtenTables(r.old); len(tables) > 0 && protection.StoresEventWithout(r.flows, r.Pos, tables) {
 		return doubt{Why: "the event is stored in a transaction that lacks the write", Remedy: "make the write in the transaction of the event"}
 	}
-	return doubtIf(protection.EventDifference(r.Base.Flows, r.Now.Flows, r.finding.Pos, r.Pos),
+	return doubtIf(protection.EventDifference(r.Base.Flows, r.flows, r.finding.Pos, r.Pos),
 		"store an event whenever the old code published one, and have the relay send it with the same topic and body")
 }
 
@@ -152,7 +164,7 @@ func (r *repair) overtakenEvent() doubt {
 	if r.Code != verdict.OutboxInTx {
 		return doubt{}
 	}
-	name, at := protection.Overtaker(r.Base.Flows, r.Now.Flows, r.finding.Pos, r.Places)
+	name, at := protection.Overtaker(r.Base.Flows, r.flows, r.finding.Pos, r.Places)
 	if name == "" {
 		return doubt{}
 	}
@@ -178,7 +190,7 @@ func (r *repair) writeLeftOut() doubt {
 // separateMark doubts that the mark of a message now commits with the work.
 func (r *repair) separateMark() doubt {
 	const joinMark = "make the write that marks the message and the writes of its work through one transaction"
-	flows := r.Now.Flows
+	flows := r.flows
 	joinsWork := func(pos token.Position) bool { return protection.WritesTogether(flows, pos, writtenTables(r.old)) }
 	switch {
 	case r.KeepsCheck && (!slices.ContainsFunc(r.Places, joinsWork) || protection.ClaimsWriteOutsideTx(flows, r.Pos)):
@@ -205,7 +217,7 @@ func (r *repair) flawedGuard() doubt {
 }
 
 func (r *repair) flawOfGuardAt(pos token.Position) doubt {
-	old, reason, flows := r.old, r.Code, r.Now.Flows
+	old, reason, flows := r.old, r.Code, r.flows
 	if isAboutDuplicates(old) && reason != verdict.StoredStateCheck { // a check of the state relies on no key
 		if why := protection.KeyFlaw(flows, pos); why != "" {
 			return doubt{Why: why, Remedy: "recognize a duplicate by a key that only it repeats, and acknowledge it without an error"}

@@ -23,7 +23,7 @@ func (r *repair) relayInDoubt() doubt {
 		case send.Rule != rulename.OutboxRelay, send.Kind != verdict.RelayStep, match.OnlyWrites(send.Result): // it is no send of a relay
 		case send.Verdict == verdict.Safe, send.Suppressed: // the rule or the user has judged it
 		case send.Persists() && !r.edits(send.Result): // the change leaves this relay alone
-		case protection.RelaysOtherTable(r.Now.Flows, send.Site, r.Places): // the event does not depend on it
+		case protection.RelaysOtherTable(r.flows, send.Site, r.Places): // the event does not depend on it
 		default:
 			at := send.Site
 			if why := send.Reasons[0]; why.Code == verdict.PublisherSkips && why.Pos.IsValid() { // the relay itself is generated
@@ -40,7 +40,7 @@ func (r *repair) relayInDoubt() doubt {
 
 // transientRelay doubts a relay that marks a row as sent while only the broker's memory has its message.
 func (r *repair) transientRelay() doubt {
-	at, ok := protection.TransientSend(r.Now.Flows, r.Places)
+	at, ok := protection.TransientSend(r.flows, r.Places)
 	if !ok {
 		return doubt{}
 	}
@@ -89,7 +89,7 @@ func (r *repair) doubtAcksOf(name string, consumer analyzed.Function) doubt {
 		return doubt{At: consumer.Pos, Why: "which is not shown to acknowledge its messages"}
 	}
 	for _, ack := range acks {
-		why := protection.SettlementFlaw(r.Now.Flows, []token.Position{ack.Site})
+		why := protection.SettlementFlaw(r.flows, []token.Position{ack.Site})
 		switch {
 		case slices.Contains(r.Places, ack.Site), ack.Suppressed: // the evidence or the user has judged it
 		case ack.Verdict != verdict.Safe, why != "":

@@ -138,7 +138,7 @@ func (c *Change) Gone(hasComment func(protection.Call) bool) (list []Gone) {
 		if !isGone || f.Rule == finding.DirectiveRule {
 			continue
 		}
-		r := &repair{Change: c, finding: &f, old: c.Pairs.Old[i].Result, Fate: fate, unread: unread, hasComment: hasComment}
+		r := &repair{Change: c, finding: &f, old: c.Pairs.Old[i].Result, Fate: fate, flows: c.Now.Flows, unread: unread, hasComment: hasComment}
 		r.completeEvidence()
 		isRequired := slices.Contains(c.Required, f.Fingerprint)
 		if r.Code == verdict.Unreachable && c.IsBaseBroken { // such a base cannot tell dead code
@@ -181,6 +181,8 @@ type repair struct {
 	finding *finding.Finding
 	// old is the site of the finding.
 	old *verdict.Result
+	// flows are those of the work tree in which a doubt is sought; see firstDoubt.
+	flows []protection.Flow
 	// writes holds, for a repair with an outbox, the changes that the old publish followed.
 	writes []protection.Write
 	// unread is the result of newlyUnread.

@@ -50,7 +50,7 @@ func (r *repair) acceptedWork() (clauses []string) {
 // workToSkip returns the work that a refusal of the conditional write at pos should stop, but does not.
 func (r *repair) workToSkip(pos token.Position) (list []protection.Unheeded) {
 	// Behind an inbox, a condition such as seats >= $2 is a rule of the business, and no duplicate check.
-	if isAboutDuplicates(r.old) && r.Code != verdict.ConditionalWrite && protection.FollowsClaim(r.Now.Flows, pos) {
+	if isAboutDuplicates(r.old) && r.Code != verdict.ConditionalWrite && protection.FollowsClaim(r.flows, pos) {
 		return nil
 	}
 	for _, work := range r.Flows.UnheededWork(pos) {
@@ -83,8 +83,8 @@ func (r *repair) mustSkip(work protection.Unheeded) bool {
 		return r.Code == verdict.ConditionalWrite
 	case work.IsWrite: // each write has its own verdict about duplicates
 		return isAboutDuplicates(old) && slices.ContainsFunc(work.Path, r.repeatsAt)
-	case old.Rule == rulename.MissingInbox: // a duplicate may repeat its answer, but no other publish or external call
-		return work.Relation != protection.Answer
+	case old.Rule == rulename.MissingInbox: // a duplicate may repeat its answer or finish the work, but make no other publish or external call
+		return work.Relation != protection.Answer && work.Relation != protection.Unfinished
 	default: // the old check kept a duplicate from such work, so the repair must too
 		return old.Category == category.CheckOutsideTx && !match.OnlyWrites(old)
 	}

@@ -73,6 +73,8 @@ type Graph struct {
 
 	// live returns the functions and types reachable from an entry point.
 	live func() map[string]usage
+	// exposedGenerics returns the result of findExposedGenerics.
+	exposedGenerics func() map[string]bool
 }
 
 func newGraph(prog *ir.Program) *Graph {
