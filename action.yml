@@ -25,6 +25,9 @@ inputs:
   sarif:
     description: Write SARIF to this file too, relative to working-directory
     default: ""
+  suggest-fixes:
+    description: Whether to comment on a pull request with the fixes as suggestions, unsafe ones too, and to add them to the SARIF, true or false; needs the permission to write pull requests
+    default: "false"
   fail:
     description: Whether findings fail the step, true or false; exit code 2 always does
     default: "true"
@@ -141,9 +144,12 @@ runs:
         BASELINE: ${{ inputs.baseline }}
         ARGS: ${{ inputs.args }}
         SARIF: ${{ inputs.sarif }}
+        SUGGEST: ${{ inputs.suggest-fixes }}
         FAIL: ${{ inputs.fail }}
         SUMMARY: ${{ inputs.summary }}
       run: |
+        comparison=$RUNNER_TEMP/deliverylint.md comments=$RUNNER_TEMP/deliverylint.rdjson
+        rm -f "$comparison" "$comments"
         case "$(tr -d '[:space:]' <<< "$FAIL" | tr '[:upper:]' '[:lower:]')" in
           true | yes | on | 1 | "") fail=true ;;
           false | no | off | 0) fail=false ;;
@@ -154,9 +160,12 @@ runs:
           false | no | off | 0) summarize=false ;;
           *) echo "::warning::the input summary must be true or false, and is taken for true"; summarize=true ;;
         esac
+        case "$(tr -d '[:space:]' <<< "$SUGGEST" | tr '[:upper:]' '[:lower:]')" in
+          true | yes | on | 1) suggest=true ;;
+          false | no | off | 0 | "") suggest=false ;;
+          *) echo "::error::the input suggest-fixes must be true or false"; exit 2 ;;
+        esac
         flags=(-C "$DIR" -o github=-)
-        comparison=$RUNNER_TEMP/deliverylint.md
-        rm -f "$comparison"
         if [ -n "$COMPARE" ]; then flags+=(-compare "$COMPARE" -o "markdown=$comparison"); fi
         if [ -n "$NEW_FROM" ]; then flags+=(-new-from "$NEW_FROM"); fi
         if [ -n "$BASELINE" ]; then flags+=(-baseline "$BASELINE"); fi
@@ -169,6 +178,12 @@ runs:
           done
           if [ -n "$arg" ]; then flags+=("$arg"); fi
         done <<< "${ARGS//$'\r'/}"
+        if [ "$suggest" = true ]; then
+          for flag in "${flags[@]}"; do # with -fix, -unsafe-fixes would apply them
+            if [[ $flag =~ ^--?fix(=|$) ]]; then echo "::error::the input suggest-fixes does not go with -fix"; exit 2; fi
+          done
+          flags+=(-unsafe-fixes -o "rdjson=$comments")
+        fi
         read -r -a packages <<< "${PACKAGES//[[:space:]]/ }"
         export DELIVERYLINT_CACHE="${DELIVERYLINT_CACHE:-$RUNNER_TEMP/deliverylint-cache}"
         code=0
@@ -202,3 +217,35 @@ runs:
       with:
         path: ${{ runner.temp }}/deliverylint-cache
         key: ${{ steps.cache.outputs.cache-primary-key }}
+    # An annotation cannot hold a suggestion, so reviewdog posts the findings as a review. It does not repeat its comments.
+    - name: Suggest the fixes
+      if: ${{ !cancelled() && github.event.pull_request }}
+      shell: bash
+      env:
+        ACTION_PATH: ${{ github.action_path }}
+        BASE: ${{ github.event.pull_request.base.sha }}
+        HEAD: ${{ github.event.pull_request.head.sha }}
+        REVIEWDOG_GITHUB_API_TOKEN: ${{ github.token }}
+        GOFLAGS: ""
+        GOTOOLCHAIN: ${{ steps.build.outputs.toolchain }}
+      run: |
+        comments=$RUNNER_TEMP/deliverylint.rdjson
+        if ! grep -qs '"message"' "$comments"; then exit 0; fi
+        # The findings have decided the job already.
+        give_up() { echo "::warning::the fixes were not suggested: $1"; exit 0; }
+        # A suggestion replaces lines of the pull request's head, but the job has usually linted its merge with the base.
+        merged=$(git diff --name-only "$HEAD" -- '*.go') || give_up "check out the repository into the workspace, with fetch-depth 0"
+        if [ -n "$merged" ]; then
+          changed=$(git diff --name-only "$BASE...$HEAD") || give_up "check out the repository with fetch-depth 0"
+          if grep -qFx -e "$merged" <<< "$changed"; then
+            give_up "a file of the pull request has other lines in this checkout; update the branch, or check out its head"
+          fi
+        fi
+        reviewdog=$RUNNER_TEMP/deliverylint-reviewdog$(GOOS=$(go env GOHOSTOS) go env GOEXE)
+        (
+          unset REVIEWDOG_GITHUB_API_TOKEN CC GO386 GOAMD64 GOARM GOARM64 GOEXPERIMENT GOFIPS140 GOPPC64 GORISCV64
+          # That module pins the version with which the suggestions are tested.
+          GOOS=$(go env GOHOSTOS) GOARCH=$(go env GOHOSTARCH) GOWORK=off \
+            go build -C "$ACTION_PATH/test/report" -o "$reviewdog" github.com/reviewdog/reviewdog/cmd/reviewdog
+        ) || give_up "reviewdog could not be built"
+        "$reviewdog" -f=rdjson -name=deliverylint -reporter=github-pr-review -filter-mode=nofilter < "$comments" || give_up "reviewdog could not post them"

@@ -70,7 +70,8 @@ Fixes:
   -fix              apply the safe fixes and report the remaining findings
   -unsafe-fixes     with -fix: also apply fixes that rest on assumptions; they
                     may add an outbox, an inbox and migrations, but some need
-                    the scaffold command first, which the report then shows
+                    the scaffold command first, which the report then shows;
+                    without -fix: attach them to a sarif or rdjson report
   -diff             with -fix: print a patch instead of changing files
   -plan             print how to repair each finding
 

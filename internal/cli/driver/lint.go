@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"slices"
+	"time"
 
 	"github.com/deliverylint/deliverylint"
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
@@ -36,6 +37,7 @@ func runLint(ctx context.Context, env Env, args []string) (int, error) {
 	if err := opts.outputs.writable(opts.Dir); err != nil {
 		return exitFailed, err
 	}
+	start := time.Now()
 	out, err := opts.lint(ctx)
 	if format := opts.outputs.standard(); errors.Is(err, context.DeadlineExceeded) && format != "" && format != "text" {
 		// No rule has finished. A program that reads the output still gets a report, but files keep their earlier ones.
@@ -52,6 +54,15 @@ func runLint(ctx context.Context, env Env, args []string) (int, error) {
 	}
 	if out.Patch != nil {
 		return runFix(ctx, env, opts, &out)
+	}
+	if opts.unsafeFixes && !opts.fix {
+		opts.suggestions, err = opts.suggest(ctx, out.Findings, start)
+		if ctx.Err() != nil {
+			return exitFailed, ctx.Err()
+		}
+		if err != nil { // the findings are still complete
+			out.Warnings = append(out.Warnings, "some fixes were not tried, and so are not attached: "+runner.OneLine(err))
+		}
 	}
 	return printResult(env, opts, &out)
 }

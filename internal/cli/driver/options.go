@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/deliverylint/deliverylint/internal/base/relpath"
+	"github.com/deliverylint/deliverylint/internal/cli/report"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 	"github.com/deliverylint/deliverylint/internal/run/runner"
 )
@@ -31,6 +32,8 @@ type options struct {
 	exitZero    bool
 	fix, diff   bool
 	unsafeFixes bool
+	// suggestions is set once -unsafe-fixes without -fix has tried the fixes.
+	suggestions *report.Suggestions
 	// isUnfinished is set once -fix has added a relay that nothing starts.
 	isUnfinished bool
 	// hasLeftOutFix is set once -fix has left out a fix that the report offers.
@@ -181,9 +184,6 @@ func (o *options) check() error {
 	if o.tier != string(finding.Error) && o.tier != string(finding.Warning) {
 		return fmt.Errorf("unknown tier %q (known: error, warning)", o.tier)
 	}
-	if o.unsafeFixes && !o.fix {
-		return errors.New("-unsafe-fixes needs -fix")
-	}
 	if o.diff && !o.fix {
 		return errors.New("-diff shows what -fix would change: give both")
 	}
@@ -192,6 +192,10 @@ func (o *options) check() error {
 	}
 	if o.formatGiven || len(o.outputs) == 0 {
 		o.outputs = append(outputs{{o.format, standard}}, o.outputs...)
+	}
+	carriesFixes := slices.ContainsFunc(o.outputs, func(out output) bool { return report.CarriesFixes(out.format) })
+	if o.unsafeFixes && !o.fix && !carriesFixes {
+		return errors.New("-unsafe-fixes needs -fix, or a sarif or rdjson report")
 	}
 	hasDetails := slices.ContainsFunc(o.outputs, func(out output) bool { return out.format == "text" || out.format == "json" })
 	if (o.unknown || o.sites) && !hasDetails {

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"go/token"
 	"slices"
 	"strings"
 	"testing"
@@ -110,10 +111,14 @@ func TestUTF16Columns(t *testing.T) {
 // TestSuggestion: edits of one file become one text, edits too far apart or in
 // two files none.
 func TestSuggestion(t *testing.T) {
-	text := "one two\n" + strings.Repeat("x\n", 100) + "three\n"
+	text := "one two\n" + strings.Repeat("x\n", longestSuggestion) + "three\n"
 	src := newSource(func(string) ([]byte, error) { return []byte(text), nil })
 	edits := func(list ...deliverylint.Edit) deliverylint.Fix { return deliverylint.Fix{Edits: list} }
-	got, ok := suggestion(src, "a.go", edits(deliverylint.Edit{File: "a.go", Start: 0, End: 3, NewText: "1"}, deliverylint.Edit{File: "a.go", Start: 7, End: 7, NewText: "!"}))
+	suggestion := func(fix deliverylint.Fix) (rdSuggestion, bool) {
+		s, obstacle := rdjsonWriter{}.suggestion(src, &deliverylint.Finding{Pos: token.Position{Filename: "a.go"}}, fix)
+		return s, obstacle == ""
+	}
+	got, ok := suggestion(edits(deliverylint.Edit{File: "a.go", Start: 0, End: 3, NewText: "1"}, deliverylint.Edit{File: "a.go", Start: 7, End: 7, NewText: "!"}))
 	if !ok || got.Text != "1 two!" || fmt.Sprint(got.Range.Start, *got.Range.End) != "{1 1} {1 8}" {
 		t.Errorf("got %+v %v %v", got, got.Range.End, ok)
 	}
@@ -124,7 +129,7 @@ func TestSuggestion(t *testing.T) {
 		"far apart":      edits(deliverylint.Edit{File: "a.go", Start: 0, End: 1}, deliverylint.Edit{File: "a.go", Start: len(text), End: len(text), NewText: "y"}),
 		"behind the end": edits(deliverylint.Edit{File: "a.go", Start: 0, End: len(text) + 1}),
 	} {
-		if got, ok := suggestion(src, "a.go", fix); ok {
+		if got, ok := suggestion(fix); ok {
 			t.Errorf("%s: %+v", name, got)
 		}
 	}

@@ -4,9 +4,11 @@ import (
 	"cmp"
 	"go/token"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/deliverylint/deliverylint"
+	"github.com/deliverylint/deliverylint/internal/compare/changes"
 )
 
 // rdjsonWriter writes a DiagnosticResult of the Reviewdog Diagnostic Format.
@@ -84,17 +86,20 @@ func (d rdjsonWriter) Write(w io.Writer, r *deliverylint.Report) error {
 }
 
 func (d rdjsonWriter) finding(src *source, f *deliverylint.Finding) rdDiagnostic {
+	attached := d.opts.attach(f, func(fix deliverylint.Fix) string {
+		_, obstacle := d.suggestion(src, f, fix)
+		return obstacle
+	})
 	out := rdDiagnostic{
-		Message: withSuggestion(f), Location: d.location(f.Pos, f.End),
+		Message: attached.message, Location: d.location(f.Pos, f.End),
 		Severity: strings.ToUpper(string(f.Tier)), Code: rdCode{f.Name()},
 	}
 	for _, s := range f.Flow {
 		out.Related = append(out.Related, rdRelated{s.Message, d.location(s.Pos, token.Position{})})
 	}
-	for _, fix := range f.FixesOf(deliverylint.ApplicabilitySafe) {
-		if s, ok := suggestion(src, f.Pos.Filename, fix); ok {
-			out.Suggestions = append(out.Suggestions, s)
-		}
+	for _, fix := range attached.fixes {
+		s, _ := d.suggestion(src, f, fix)
+		out.Suggestions = append(out.Suggestions, s)
 	}
 	return out
 }
@@ -112,22 +117,33 @@ func (d rdjsonWriter) location(from, to token.Position) rdLocation {
 
 // longestSuggestion is how many lines a suggestion may replace. Edits far apart,
 // such as one that adds an import, would repeat all code between them.
-const longestSuggestion = 60
+const longestSuggestion = 200
 
-// suggestion is a fix as a reviewer can take it over with one click: one text for
-// one range of the file with the finding.
-func suggestion(src *source, file string, fix deliverylint.Fix) (rdSuggestion, bool) {
-	c, ok := src.oneChange(fix.Edits)
-	if !ok || c.file != file {
-		return rdSuggestion{}, false
-	}
-	start, ok1 := src.spotAt(file, c.start)
-	end, ok2 := src.spotAt(file, c.end)
-	if !ok1 || !ok2 || end.line-start.line >= longestSuggestion {
-		return rdSuggestion{}, false
+// suggestion returns a fix of f as one text for one range of the file with f, or else the obstacle to that.
+// Separate suggestions could be accepted one by one.
+func (d rdjsonWriter) suggestion(src *source, f *deliverylint.Finding, fix deliverylint.Fix) (_ rdSuggestion, obstacle string) {
+	file := f.Pos.Filename
+	c, isJoined := src.oneChange(fix.Edits)
+	start, hasStart := src.spotAt(file, c.start)
+	end, hasEnd := src.spotAt(file, c.end)
+	switch {
+	case slices.ContainsFunc(fix.Edits, func(e deliverylint.Edit) bool { return e.File != file }):
+		return rdSuggestion{}, "it edits another file"
+	case !isJoined, !hasStart, !hasEnd:
+		return rdSuggestion{}, "its file could not be read"
+	case end.line-start.line >= longestSuggestion:
+		return rdSuggestion{}, "its edits are too far apart"
+	case !d.isInDiff(file, start.line, end.line), !d.isInDiff(file, f.Pos.Line, max(f.Pos.Line, f.End.Line)):
+		return rdSuggestion{}, "it concerns lines outside the diff"
 	}
 	return rdSuggestion{
 		Range: rdRange{Start: rdPosition{start.line, start.column}, End: &rdPosition{end.line, end.column}},
 		Text:  c.text,
-	}, true
+	}, ""
+}
+
+// isInDiff reports whether a review may show the lines. GitHub takes a suggestion for no others.
+func (d rdjsonWriter) isInDiff(file string, from, to int) bool {
+	s := d.opts.Suggestions
+	return s == nil || s.Diff == nil || s.Diff.Shows(file, changes.Place{From: from, To: to})
 }

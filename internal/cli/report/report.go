@@ -48,6 +48,8 @@ type Options struct {
 	Flags hint.Flags
 	// Width is the number of columns of the text format, or 0 for [DefaultWidth].
 	Width int
+	// Suggestions, if not nil, makes SARIF and rdjson carry the fixes that have passed a dry run, unsafe ones too.
+	Suggestions *Suggestions
 	// ReadFile reads a source file.
 	ReadFile func(name string) ([]byte, error)
 

@@ -91,8 +91,9 @@ func (s sarifWriter) result(f deliverylint.Finding) sarifResult {
 	if f.Function != "" {
 		site.Logical = []sarifLogical{{f.Package + "." + f.Function, "function"}}
 	}
+	attached := s.opts.attach(&f, func(deliverylint.Fix) string { return "" }) // a fix of SARIF may edit several files
 	out := sarifResult{
-		RuleID: f.Name(), Level: string(f.Tier), Message: sarifMessage{Text: withSuggestion(&f)},
+		RuleID: f.Name(), Level: string(f.Tier), Message: sarifMessage{Text: attached.message},
 		Locations: []sarifLocation{site},
 		Props:     sarifProps{Evidence: string(f.Evidence), Group: f.Group.ID, Priority: string(f.Rank.Priority)},
 	}
@@ -105,7 +106,7 @@ func (s sarifWriter) result(f deliverylint.Finding) sarifResult {
 	if len(f.Flow) > 0 {
 		out.CodeFlows = []sarifCodeFlow{{[]sarifThread{{slicex.Map(f.Flow, s.step)}}}}
 	}
-	for _, fix := range f.FixesOf(deliverylint.ApplicabilitySafe) {
+	for _, fix := range attached.fixes {
 		if changes, ok := s.changes(fix); ok {
 			out.Fixes = append(out.Fixes, sarifFix{sarifMessage{Text: fix.Message}, changes})
 		}

@@ -74,6 +74,20 @@ func (c *Changes) Removed(name string, lines Place) bool {
 	return slices.ContainsFunc(c.in(name).removed, lines.meets)
 }
 
+// contextLines is the number of unchanged lines that a code host shows on each side of an edit.
+const contextLines = 3
+
+// Shows reports whether the diff of a file has all of the lines, as changed lines or as their context.
+func (c *Changes) Shows(name string, lines Place) bool {
+	next := lines.From // the first line that is not known to be shown
+	for _, e := range c.in(name).edits {
+		if shown := (Place{e.start - contextLines, e.start + e.come - 1 + contextLines}); shown.Has(next) {
+			next = shown.To + 1
+		}
+	}
+	return c.New(name) || next > lines.To
+}
+
 // Renumber returns the present number of a line of the revision, or 0 if the line has changed.
 func (c *Changes) Renumber(name string, line int) int {
 	for _, e := range c.in(name).edits {
