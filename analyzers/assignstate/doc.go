@@ -46,13 +46,15 @@
 // latest row too. Nor does a comparison with the value that is about to be written, or a time
 // in whole seconds, such as Stripe's "created".
 //
-// The fix adds the comparison, and a migration if the table lacks the column. If two messages
-// have the same version, the later delivery wins. A message that lacks its version or time is
-// applied, and the row keeps the greater one.
+// The fix adds a comparison such as "version <= $3". It accepts an equal version, so that a new row
+// with the default version 0 accepts a first message with version 0. A message without a version
+// would be skipped. So the fix declines if the code shows such messages, as by a pointer field or
+// a publisher that leaves the field unset.
 //
-// The fix compares with an existing column only if every write of that column is known to store
-// the version of a message. A counter there could make new messages look outdated. Otherwise the
-// fix adds a column of its own, or declines. Check that no other service or script writes the column.
+// If the write already stores the message's version or time, the fix compares with that column. It
+// declines if other code may store a counter or a clock there, which could make new messages look
+// outdated. If the write stores no version, the fix adds a column and its migration. Existing rows
+// are then unprotected until their next message. Check that no other service or script writes the column.
 //
 // # Settings
 //

@@ -7,6 +7,6 @@ rules:
   poisonretry/*: warning
   publishoutsidetx/before-write: warning
 
-# No message of a carrier changes an order that was handed over at the counter.
+# An order is packed, then sent, and then handed over. It never goes back.
 tables:
-  orders: {columns: {shipping: {final: [handed over]}}}
+  orders: {columns: {shipping: {transitions: {packed: [sent], sent: [handed over]}}}}

@@ -172,7 +172,7 @@ func TestShop(t *testing.T) {
 	report, notes := outputs(t, dir, 0, tool, "-compare", "HEAD", "./...")
 	for _, want := range []string{
 		"repaired: publishoutsidetx/after-commit", "repaired: missinginbox/no-dedupe", "repaired: checkthenact/record-outside-tx",
-		"not proven: assignstate/unguarded", // the settings name only a final state
+		"repaired: assignstate/unguarded",
 	} {
 		if !strings.Contains("\n"+report+notes, "\n"+want) {
 			t.Errorf("no line starts with %q:\n%s%s", want, report, notes)

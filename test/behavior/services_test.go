@@ -119,9 +119,7 @@ func repair(t *testing.T, tool, dir string, sc script) (map[bugKind]bool, []stri
 	report, notes := outputs(t, dir, 1, tool, "-fix", "-unsafe-fixes", "-f", "json", "./...")
 	var doubts []string
 	for _, m := range notProven.FindAllStringSubmatch(notes, -1) {
-		if !strings.Contains(m[0], "a message may pass without a comparison") { // each new guard admits one without a version
-			doubts = append(doubts, m[1])
-		}
+		doubts = append(doubts, m[1])
 		t.Log(m[0])
 	}
 	for _, f := range findingsIn(t, report) {

@@ -26,15 +26,10 @@ import (
 
 // This file guards a row that the function has loaded, by a return before it is changed:
 //
-//	if e.Version > 0 && e.Version < order.Version {
+//	if e.Version < order.Version {
 //		return nil
 //	}
-//	order.Status = e.Status
-//	if e.Version > order.Version {
-//		order.Version = e.Version
-//	}
-//
-// version.go says what becomes of a message without a version.
+//	order.Status, order.Version = e.Status, e.Version
 
 // A loadedRow is a variable that holds the row of a write.
 type loadedRow struct {
@@ -132,28 +127,20 @@ func (r *loadedRow) changes(n ast.Node) bool {
 
 // assigned returns the value that the block assigns to the field for a column, if a guard can evaluate it too.
 func (r *loadedRow) assigned(column string) facts.Operand {
-	if _, value := fieldAssignment(r.assignment(column)); value != nil {
-		return r.operand(value)
-	}
-	return facts.Operand{}
-}
-
-// assignment returns the statement of the block that sets the field for a column, or nil.
-func (r *loadedRow) assignment(column string) ast.Stmt {
 	for _, stmt := range r.block {
-		if field, _ := fieldAssignment(stmt); field != nil && r.changes(stmt) && catalog.SameName(field.Sel.Name, column) {
-			return stmt
+		if field, value := fieldAssignment(stmt); field != nil && r.changes(stmt) && catalog.SameName(field.Sel.Name, column) {
+			return r.operand(value)
 		}
 	}
-	return nil
+	return facts.Operand{}
 }
 
 // operand returns x with an empty text unless it has the same value at the guard.
 func (r *loadedRow) operand(x ast.Expr) facts.Operand {
 	if !r.Sees(x, r.block[0].Pos()) || !r.Keeps(r.block, edit.Root(x)) || r.Var(edit.Root(x)) == r.Var(r.root) {
-		return facts.Operand{Type: r.Info.TypeOf(x)}
+		return facts.Operand{Type: r.Info.TypeOf(x), Expr: x}
 	}
-	return facts.Operand{Text: r.Source(x), Type: r.Info.TypeOf(x)}
+	return facts.Operand{Text: r.Source(x), Type: r.Info.TypeOf(x), Expr: x}
 }
 
 // checkReplaces returns an error unless the statements always replace the same fields, whatever they hold.
@@ -190,18 +177,14 @@ func (w *write) returnIfOlder(column string, added *facts.Version) []finding.Fix
 		return fix.Decline("the row's version is an optimistic lock")
 	}
 	e, stored := row.Edits(), row.Source(row.entity)+"."+field.Name()
-	isLate, isNewer := value.Text+" > 0 && "+value.Text+" < "+stored, value.Text+" > "+stored
-	if edit.IsTime(value.Type) {
-		isLate, isNewer = value.Text+".Unix() > 0 && "+value.Text+".Before("+stored+")", value.Text+".After("+stored+")"
-	}
-	store := "if " + isNewer + " " + edit.Braced(stored+" = "+value.Text)
 	if added != nil {
 		list, i := row.Block()
-		e.InsertAfter(list[i], store)
+		e.InsertAfter(list[i], stored+" = "+value.Text)
 		assumptions = append(assumptions, noOtherWriter(column))
-	} else {
-		old := row.assignment(column)
-		e.Replace(old, strings.ReplaceAll(store, "\n", "\n"+row.Indentation(old.Pos())))
+	}
+	isLate := value.Text + " < " + stored
+	if edit.IsTime(value.Type) {
+		isLate = value.Text + ".Before(" + stored + ")"
 	}
 	return w.returnIf(e, row, isLate, false, versionMessage, assumptions)
 }

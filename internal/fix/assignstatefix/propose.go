@@ -55,7 +55,7 @@ func doubtAbout(v facts.Version) string {
 
 // proposeOrder returns the settings that might order the messages for w, which show no version.
 func (w *write) proposeOrder() (results []finding.Fix) {
-	const reason = "the fix found no version or event time in the message"
+	reason := w.whyNoVersion("")
 	for _, name := range w.Copied {
 		if name = heuristic.Unqualified(name); heuristic.RowVersionColumn.Matches(name) && !catalog.SameName(name, w.Column) {
 			results = append(results, w.proposeColumn(reason, name, "the message's "+name)...)
@@ -67,9 +67,9 @@ func (w *write) proposeOrder() (results []finding.Fix) {
 	return results
 }
 
-// proposeStates returns the usual order of the column's states, and then forms to fill in.
+// proposeStates returns the usual order of the column's states, and then a form to fill in.
 func (w *write) proposeStates(reason string) (results []finding.Fix) {
-	if !w.HoldsStates() {
+	if !w.HoldsStates() && !w.column.HasStates() {
 		return nil
 	}
 	known := w.knownStates()
@@ -77,21 +77,21 @@ func (w *write) proposeStates(reason string) (results []finding.Fix) {
 	if slicex.Count(known, alternates) > 1 {
 		return nil
 	}
-	propose := func(what, caveat, shown, tried string) {
+	propose := func(shown, tried string) {
 		entry := func(setting string) string {
 			return "{columns: {" + heuristic.Unqualified(w.Column) + ": {" + setting + "}}}"
 		}
 		fact := finding.Fact{
-			What: what, Section: "tables", Key: cmp.Or(w.Table, catalog.AnyTable), Value: entry(shown),
-			Condition: heuristic.Unqualified(w.Column) + " changes only in the ways listed below", Caveat: caveat,
-			Cost: "any other change between these states, such as a reversal, is skipped without an error",
+			What: "the states that may follow each state", Section: "tables", Key: cmp.Or(w.Table, catalog.AnyTable), Value: entry(shown),
+			Condition: heuristic.Unqualified(w.Column) + " changes only in the ways listed below",
+			Caveat:    "A change that you leave out is skipped without an error.",
+			Cost:      "any other change between these states, such as a reversal, is skipped without an error",
 		}
 		if shown != tried {
 			fact.Candidates = known
 		}
 		results = append(results, fix.Propose(reason, fix.Proposal{Fact: fact, Value: entry(tried), Likely: shown == tried})...)
 	}
-	const following, listAll = "the states that may follow each state", "A change that you leave out is skipped without an error."
 	if usual := usualTransitions(known); len(usual) > 0 {
 		// A guard protects only the states that the setting names, so those without a usual place are left to fill in.
 		complete := maps.Clone(usual)
@@ -100,16 +100,15 @@ func (w *write) proposeStates(reason string) (results []finding.Fix) {
 				complete[state] = []string{"<next state>"}
 			}
 		}
-		propose(following, listAll, transitionsSetting(complete), transitionsSetting(usual))
+		propose(transitionsSetting(complete), transitionsSetting(usual))
 	}
 	// The dry run needs two states. Numbers fill in, because both text and integer columns can hold them.
 	examples := slices.Concat(w.Values, known, []string{"1", "2"})
-	later := examples[slices.IndexFunc(examples, func(s string) bool { return s != examples[0] })]
-	propose(following, listAll, "transitions: {<state>: [<next state>]}", fmt.Sprintf("transitions: {%q: [%q]}", examples[0], later))
-	if others, _ := w.StatesOfOtherCallers(); others != nil {
-		later = others[0]
-	}
-	propose("the states that a row never leaves", "This protects only those: a late message can still replace any other state.", "final: [<state>]", fmt.Sprintf("final: [%q]", later))
+	others, _ := w.StatesOfOtherCallers() // a guard must not stop those callers, so their state comes last
+	earlier := examples[slices.IndexFunc(examples, func(s string) bool { return len(others) == 0 || s != others[0] })]
+	candidates := slices.Concat(others, examples)
+	later := candidates[slices.IndexFunc(candidates, func(s string) bool { return s != earlier })]
+	propose("transitions: {<state>: [<next state>]}", fmt.Sprintf("transitions: {%q: [%q]}", earlier, later))
 	return results
 }
 
@@ -123,7 +122,7 @@ func (w *write) knownStates() []string {
 	if listed := w.ColumnOf(w.Column).Values; listed != nil {
 		return listed
 	}
-	states := slices.Concat(w.Known, slices.Collect(maps.Keys(constantsOf(w.stored(w.Column).Type))))
+	states := slices.Concat(w.Known, w.column.Final, slices.Collect(maps.Keys(constantsOf(w.stored(w.Column).Type))))
 	return slices.Compact(slices.Sorted(slices.Values(states)))
 }
 

@@ -80,8 +80,37 @@ func (w *write) isObsoleteFailure(rules []rule) bool {
 	return w.isConstant() && heuristic.StageOf(w.Values[0]) == heuristic.StageFailed && !slices.ContainsFunc(rules[0].kept, isNoSuccess)
 }
 
-// guardStates prefers a condition in the statement, which is atomic, to a test in Go code.
+// leavesStatesUnordered reports whether the settings name only final states, and a late message could
+// still replace another state after their guard. With final: [canceled], a late "paid" replaces "shipped".
+func (w *write) leavesStatesUnordered() bool {
+	if len(w.column.Transitions) > 0 {
+		return false
+	}
+	notFinal := func(states ...[]string) []string {
+		all := slices.Compact(slices.Sorted(slices.Values(slices.Concat(states...))))
+		return slices.DeleteFunc(all, func(state string) bool { return slices.Contains(w.column.Final, state) })
+	}
+	others, areConstant := w.StatesOfOtherWrites()
+	switch {
+	case w.Open: // a message may bring any state
+		return true
+	case len(notFinal(w.Values)) == 0: // a final state may replace any that is not
+		return false
+	}
+	return !areConstant || len(notFinal(w.Values, others)) > 1
+}
+
+// guardStates guards w by the declared states, or asks for the transitions if the final states do not suffice.
 func (w *write) guardStates() []finding.Fix {
+	if !w.leavesStatesUnordered() {
+		return w.compareStates()
+	}
+	reason := "the settings name only the final states of " + heuristic.Unqualified(w.Column) + ", and a late message could still replace any other state"
+	return append(w.proposeStates(reason), fix.Decline(reason)...) // the dry run of a proposal may meet a greater obstacle
+}
+
+// compareStates prefers a condition in the statement, which is atomic, to a test in Go code.
+func (w *write) compareStates() []finding.Fix {
 	if w.isField() {
 		return w.returnIfLater()
 	}

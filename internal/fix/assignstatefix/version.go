@@ -3,8 +3,6 @@ package assignstatefix
 import (
 	"cmp"
 	"errors"
-	"go/ast"
-	"go/types"
 	"slices"
 	"strings"
 
@@ -14,21 +12,18 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix/rewrite"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
-	"github.com/deliverylint/deliverylint/internal/know/sqltext"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // This file guards a write by a version or an event time:
 //
-//	UPDATE products SET price = $2, version = CASE WHEN version > $3 THEN version ELSE $3 END
-//	WHERE id = $1 AND (version <= $3 OR $3 <= 0)
+//	UPDATE products SET price = $2, version = $3 WHERE id = $1 AND version <= $3
 //
-// An equal value is written, because two events may have the same time. A message that lacks its version
-// or time is applied as before the fix, since it would otherwise be skipped for good. It leaves the stored
-// value alone, so that the guard still stops a late message afterwards.
+// An equal value is written, for two reasons. A row that has had no message yet may hold 0, and must
+// accept version 0. And two events may have the same time.
 //
-// A missing value is zero, or what a conversion makes of zero: time.Unix(0, 0) is the start of 1970,
-// and the Unix time of Go's zero time is negative.
+// Zero is a version like any other, so a message without a version counts as the oldest. The fix declines
+// where the code shows such messages, and otherwise assumes that there are none.
 
 const versionMessage = "skip the write if the message is older than the row"
 
@@ -36,7 +31,7 @@ const versionMessage = "skip the write if the message is older than the row"
 func (w *write) guardVersion() []finding.Fix {
 	column := w.table.Version
 	if copied := w.copied(column); copied != "" {
-		return edit.Assuming(w.compareVersion(copied, nil), w.assumeVersionIsSet(copied)...)
+		return edit.Assuming(w.compareVersion(copied, nil), "every message has a value for "+copied+", since one without it would be skipped", noOtherWriter(copied))
 	}
 	versions := w.Versions()
 	if i := slices.IndexFunc(versions, func(v facts.Version) bool { return catalog.SameName(v.Path, column) }); i >= 0 {
@@ -44,7 +39,7 @@ func (w *write) guardVersion() []finding.Fix {
 		versions[0].Doubt = "" // the declared column is named after it
 	}
 	if len(versions) == 0 {
-		return fix.Decline("the fix found no version or event time in the message that it could store in " + column)
+		return fix.Decline(w.whyNoVersion(" that it could store in " + column))
 	}
 	v := versions[0]
 	if v.Doubt != "" {
@@ -56,22 +51,19 @@ func (w *write) guardVersion() []finding.Fix {
 	return w.compareVersion(column, &v)
 }
 
-// assumeVersionIsSet returns the assumption that no message lacks its value for a column. None is
-// needed for a time field of the message, whose zero value cannot be that of a first version.
-func (w *write) assumeVersionIsSet(column string) []string {
-	stored := w.stored(column).Text
-	isStoredTime := func(v facts.Version) bool { return v.InScope && v.Text == stored && edit.IsTime(v.Type) }
-	if slices.ContainsFunc(w.Versions(), isStoredTime) {
-		return nil
-	}
-	return []string{"every message has a value for " + column + ", since one without it is applied even if it is late", noOtherWriter(column)}
-}
-
 // isAboutRow reports whether v, if it orders its messages, orders the changes of the row. A declared
 // time is comparable across entities, and a counter is not.
 func isAboutRow(v facts.Version) bool {
 	isTime := edit.IsTime(v.Type) || v.IsDeclaredTime
 	return v.IsOfRow || v.Declared && isTime
+}
+
+// whyNoVersion says why the message has no field that a guard can compare. purpose may complete that clause.
+func (w *write) whyNoVersion(purpose string) string {
+	if err := w.CheckVersionIsSet("", nil); err != nil {
+		return err.Error()
+	}
+	return "the fix found no version or event time in the message" + purpose
 }
 
 // guardUndeclared guards a table without settings if the message shows its version, and otherwise proposes settings.
@@ -80,7 +72,12 @@ func (w *write) guardUndeclared() []finding.Fix {
 	if len(versions) == 0 {
 		return w.proposeOrder()
 	}
-	v := versions[0]
+	isStored := func(v facts.Version) bool { return w.columnWith(v) != "" }
+	v := versions[max(0, slices.IndexFunc(versions, isStored))]
+	if derived := w.columnComputedFrom(v); derived != "" && !isStored(v) {
+		reason := "the write stores " + v.Name() + " in " + derived + " in a form that may not order the messages, and a second column would leave the existing rows unprotected"
+		return append(fix.Decline(reason), w.proposeStates(reason)...)
+	}
 	column, added, isProven := w.columnFor(v)
 	fixes := w.compareVersion(column, added)
 	if rival := w.Rivals().Unordered; rival != "" && added != nil && fix.Offered(fixes) != nil {
@@ -101,6 +98,8 @@ func (w *write) guardUndeclared() []finding.Fix {
 		return w.proposeColumn(column+" may hold other values than "+v.Name(), column, v.Name())
 	case added == nil:
 		return edit.Assuming(fixes, grows(v), noOtherWriter(column))
+	case fixes[0].Column != nil && w.ColumnOf(namesakeOf(v)).Name != "": // only the user knows whether that column is meant for v
+		return append(fixes, w.proposeColumn("the fix adds a column", w.ColumnOf(namesakeOf(v)).Name, v.Name())...)
 	}
 	return fixes
 }
@@ -111,23 +110,47 @@ func grows(v facts.Version) string {
 
 func noOtherWriter(column string) string { return "no other service or script writes " + column }
 
+// namesakeOf returns the column that is named after a version, such as occurred_at.
+func namesakeOf(v facts.Version) string {
+	return strings.Join(heuristic.Words(heuristic.Unqualified(v.Path)), "_")
+}
+
+// columnWith returns the column in which w already stores a version, or "".
+func (w *write) columnWith(v facts.Version) string {
+	for _, name := range w.Copied {
+		stored := w.stored(name)
+		// A function that gets the version in a struct may show only the column's name.
+		isNamesake := !v.InScope && catalog.SameName(name, namesakeOf(v))
+		if v.InScope && stored.Text == v.Text || w.IsCopyOf(stored.Expr, v) || isNamesake {
+			return w.copied(name)
+		}
+	}
+	return ""
+}
+
+// columnComputedFrom returns a column of w whose value depends on a version, or "".
+func (w *write) columnComputedFrom(v facts.Version) string {
+	if i := slices.IndexFunc(w.Copied, func(name string) bool { return w.DependsOn(name, v) }); i >= 0 {
+		return heuristic.Unqualified(w.Copied[i])
+	}
+	return ""
+}
+
 // columnFor chooses the column for a version. added is nil if the write stores it there already.
 // isProven reports whether the column is known to hold nothing else.
 func (w *write) columnFor(v facts.Version) (column string, added *facts.Version, isProven bool) {
-	column, added = strings.Join(heuristic.Words(heuristic.Unqualified(v.Path)), "_"), &v
-	for _, name := range w.Copied {
-		// A function that gets the version in a struct shows only the column's name.
-		if w.stored(name).Text == v.Text || !v.InScope && (catalog.SameName(name, column) || w.isPassed(v, name)) {
-			column, added = w.copied(name), nil
-		}
+	if column = w.columnWith(v); column != "" { // a new column would be empty in the existing rows
+		_, foreign := w.WritersOf(column, v.Message)
+		return column, nil, foreign == 0 && !catalog.SameName(column, w.Column)
 	}
+	column, added = namesakeOf(v), &v
 	same, foreign := w.WritersOf(column, v.Message)
-	isProven = foreign == 0 && (added == nil || same > 0) && !catalog.SameName(column, w.Column)
+	isProven = foreign == 0 && same > 0 && !catalog.SameName(column, w.Column)
 	if edit.IsTime(v.Type) && (w.Schema() == nil || heuristic.ModificationTime.Matches(column)) {
 		isProven = false // scripts and the triggers of other tables often set such a column
 	}
 	_, unreachable := w.inScope(w.Site.Change(), added)
-	canAddColumn := (v.InScope || added != nil && unreachable == nil) && !w.isField() && !rewrite.IsGormUpdate(w.Site)
+	canAddColumn := unreachable == nil && !w.isField() && !rewrite.IsGormUpdate(w.Site)
 	if !canAddColumn || isProven && w.CheckVersionColumn(column, v.Type, false) == nil {
 		return column, added, isProven
 	}
@@ -140,27 +163,6 @@ func (w *write) columnFor(v facts.Version) (column string, added *facts.Version,
 	}
 	_, foreign = w.WritersOf(column, v.Message)
 	return column, &v, foreign == 0 && w.ColumnOf(column).Name == ""
-}
-
-// isPassed reports whether w stores a parameter in a column, and each caller passes v for it, perhaps as a time.
-func (w *write) isPassed(v facts.Version, column string) bool {
-	if w.isField() {
-		return false
-	}
-	params := slices.Collect(w.Site.Signature().Params().Variables())
-	i := slices.IndexFunc(params, func(param *types.Var) bool { return param.Name() == w.stored(column).Text })
-	passesOther := func(caller *edit.Site) bool {
-		if i >= len(caller.Call.Args) {
-			return true
-		}
-		arg := caller.Call.Args[i]
-		if call, ok := arg.(*ast.CallExpr); ok && strings.HasPrefix(caller.CalleeName(call), "time.Unix") {
-			arg = call.Args[0]
-		}
-		return caller.Source(arg) != v.Text
-	}
-	callers, isExclusive := facts.HandlerCalls(w.Site)
-	return i >= 0 && isExclusive && len(callers) > 0 && !slices.ContainsFunc(callers, passesOther)
 }
 
 // copied returns the write's name for a column if it takes that from the message, or "".
@@ -188,6 +190,9 @@ func (w *write) compareVersion(column string, added *facts.Version) []finding.Fi
 	if states, ok := w.StatesOfOtherCallers(); !ok || states != nil {
 		return fix.Declined(errShared)
 	}
+	if err := w.CheckVersionIsSet(column, added); err != nil {
+		return fix.Declined(err)
+	}
 	if w.isField() {
 		return w.returnIfOlder(column, added)
 	}
@@ -208,11 +213,12 @@ func (w *write) compareVersion(column string, added *facts.Version) []finding.Fi
 		return fix.Declined(err)
 	}
 	migration, err := w.provideColumn(u, column, added)
-	if err = cmp.Or(err, w.skipNewer(u, column, value.Type)); err != nil {
+	if err = cmp.Or(err, w.skipNewer(u, column)); err != nil {
 		return fix.Declined(err)
 	}
 	if migration != nil {
-		assumptions = append(assumptions, "the column exists before this code runs: "+migration.Add())
+		assumptions = append(assumptions, "the column exists before this code runs: "+migration.Add(),
+			"existing rows may stay unprotected until their next message, or until you backfill "+column)
 	} else if added != nil {
 		assumptions = append(assumptions, column+" holds only values of "+value.Text, noOtherWriter(column))
 	}
@@ -294,26 +300,10 @@ func (w *write) provideColumn(u rewrite.Update, column string, added *facts.Vers
 	return migration, nil
 }
 
-// skipNewer adds the guard for a value of type t.
-func (w *write) skipNewer(u rewrite.Update, column string, t types.Type) error {
-	if _, err := u.NewValue(column); err != nil { // each "?" needs an argument of its own
-		return err
-	}
+// skipNewer adds the guard.
+func (w *write) skipNewer(u rewrite.Update, column string) error {
 	value, err := u.NewValue(column)
-	return cmp.Or(err, u.AndWhere(column, func(stored string) string {
-		return w.condition(column, stored, stored+" <= "+value, isMissing(value, t))
-	}), u.KeepGreater(column))
-}
-
-// isMissing returns the SQL condition that a message lacks its value of type t.
-func isMissing(value string, t types.Type) string {
-	switch hasColumnType := strings.HasPrefix(value, "$") || strings.HasPrefix(value, "EXCLUDED."); {
-	case edit.IsTime(t):
-		return value + " < DATE '" + sqltext.FirstEventDay + "'"
-	case hasColumnType:
-		return value + " <= 0"
-	}
-	return value + " <= 0.0" // beside 0, PostgreSQL would give a parameter of its own only 32 bits
+	return cmp.Or(err, u.AndWhere(column, func(stored string) string { return w.condition(column, stored, stored+" <= "+value) }))
 }
 
 // keepGreater makes a statement keep a stored value that is greater than the new one.

@@ -123,7 +123,7 @@ func isEarliest(literal string, isTime bool) bool {
 	if isTime {
 		return literal == "epoch" || literal != "" && literal < "1971" // or -infinity
 	}
-	return literal == "0"
+	return literal == "0" || literal == "-1"
 }
 
 // CheckVersionColumn returns an error unless a column, which may be new, can order the messages for w.

@@ -16,6 +16,8 @@ import (
 type Operand struct {
 	Text string
 	Type types.Type
+	// Expr is the expression, if the source has it already.
+	Expr ast.Expr
 }
 
 // MessageType returns the catalog's entry for t or the type that t points to.
@@ -30,17 +32,17 @@ func MessageType(p *edit.Package, t types.Type) (catalog.MessageType, bool) {
 // Select returns the value at a path such as Meta.ID in v. Each element is a field or
 // a getter. It reports false if the package cannot access one.
 func Select(p *edit.Package, v *types.Var, path string) (Operand, bool) {
-	x := Operand{v.Name(), v.Type()}
+	x := Operand{Text: v.Name(), Type: v.Type()}
 	for name := range strings.SplitSeq(path, ".") {
 		switch obj, _, _ := types.LookupFieldOrMethod(x.Type, true, p.Types, name); obj := obj.(type) {
 		case *types.Var:
-			x = Operand{x.Text + "." + name, obj.Type()}
+			x = Operand{Text: x.Text + "." + name, Type: obj.Type()}
 		case *types.Func:
 			sig := obj.Signature()
 			if sig.Params().Len() != 0 || sig.Results().Len() != 1 {
 				return x, false
 			}
-			x = Operand{x.Text + "." + name + "()", sig.Results().At(0).Type()}
+			x = Operand{Text: x.Text + "." + name + "()", Type: sig.Results().At(0).Type()}
 		default:
 			return x, false
 		}

@@ -281,6 +281,21 @@ func (w *RowWrite) StatesOfOtherCallers() (states []string, ok bool) {
 	return states, states != nil || !w.Shared
 }
 
+// StatesOfOtherWrites returns what the other updates of the table store in the column of w. It reports
+// false unless those are constants.
+func (w *RowWrite) StatesOfOtherWrites() (states []string, ok bool) {
+	for _, x := range w.others {
+		switch set := x.set(w.Column); {
+		case set == nil:
+		case set.From != ir.FromConst, len(set.Consts) == 0:
+			return nil, false
+		default:
+			states = append(states, set.Consts...)
+		}
+	}
+	return states, true
+}
+
 // CountsRows reports whether the code keeps a result of the statement other than its error.
 func (w *RowWrite) CountsRows() bool {
 	s := w.Site.QueryAt(w.Calls[len(w.Calls)-1])

@@ -10,7 +10,6 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/origin"
-	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
@@ -252,33 +251,12 @@ func (w *RowWrite) doubtAbout(s *edit.Site, message types.Type, field *types.Var
 		return "each sender may count for itself"
 	case types.SizesFor("gc", "amd64").Sizeof(field.Type()) < 4:
 		return "so small a counter may wrap around"
-	case len(origin.OmittedIn(w.Site.Module, field)) > 0, strings.Contains(ssax.StructOf(message).Tag(i), ",omit"), isOptional(s, field):
+	case whyAbsent(s, field) != "":
 		return "some messages may lack it"
 	case slices.ContainsFunc(origin.Assignments(s.Module, field), isOfProcess):
 		return "a process may set it from its own counter or clock"
 	}
 	return ""
-}
-
-// isOptional reports whether the package of s may have a default for a field, or tests it and goes on either way.
-func isOptional(s *edit.Site, field *types.Var) bool {
-	isCopy := func(o origin.Origin) bool { return o.Expr != nil && origin.VariableOf(o.Pkg, o.Expr) == field }
-	holds := func(v *types.Var) bool {
-		return v == field || !v.IsField() && slices.ContainsFunc(origin.Assignments(s.Module, v), isCopy)
-	}
-	goesOn := func(test *ast.IfStmt) bool {
-		return !edit.IsExit(edit.Final(test.Body.List)) && s.UsesVar(test.Cond, holds)
-	}
-	branches := func(c *ast.CaseClause) bool {
-		return len(c.List) > 0 && !edit.IsExit(edit.Final(c.Body)) && s.UsesVar(c.List[0], holds)
-	}
-	defaults := func(call *ast.CallExpr) bool { // as cmp.Or does
-		isField := func(x ast.Expr) bool { return origin.VariableOf(s.Package, x) == field }
-		return types.Identical(s.Info.TypeOf(call), field.Type()) && slices.ContainsFunc(call.Args, isField)
-	}
-	return slices.ContainsFunc(s.Files, func(f *ast.File) bool {
-		return edit.Contains(f, goesOn) || edit.Contains(f, branches) || edit.Contains(f, defaults)
-	})
 }
 
 // isOfProcess reports whether a version may be a counter in memory, which a restart resets, or a handler's default.

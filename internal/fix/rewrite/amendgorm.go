@@ -3,7 +3,6 @@ package rewrite
 import (
 	"cmp"
 	"errors"
-	"fmt"
 	"go/ast"
 	"go/constant"
 	"go/token"
@@ -30,10 +29,8 @@ type Gorm struct {
 
 	site   *edit.Site
 	values map[string]facts.Operand // by column; the text is "" unless it can be evaluated twice
-	exprs  map[string]ast.Expr      // the values that the call has already
-	// added is the column of a new pair of the map, and growing one that keeps a greater value.
-	added, growing string
-	// where holds the arguments of a new call of Where.
+	// added is a new pair of the map, and where holds the arguments of a new call of Where.
+	added string
 	where []string
 }
 
@@ -44,7 +41,7 @@ func IsGormUpdate(s *edit.Site) bool {
 
 // AmendGorm is like [AmendSQL] for a call that satisfies [IsGormUpdate].
 func AmendGorm(s *edit.Site) (*Gorm, error) {
-	u, hasKey := &Gorm{site: s, values: map[string]facts.Operand{}, exprs: map[string]ast.Expr{}}, false
+	u, hasKey := &Gorm{site: s, values: map[string]facts.Operand{}}, false
 	for call := s.Call; call != nil; call = receiverCall(call) {
 		switch is := func(names ...string) bool { return s.Is(call, "gorm.io/gorm", "DB", names...) }; {
 		case is("Or", "Clauses", "Scopes", "Select", "Omit"):
@@ -68,12 +65,11 @@ func AmendGorm(s *edit.Site) (*Gorm, error) {
 		if !ok || s.Info.Types[pair.Key].Value == nil {
 			return nil, errors.New("the update does not name its columns as constants in the call, so the fix cannot tell which ones gorm sets")
 		}
-		value := facts.Operand{Type: s.Info.TypeOf(pair.Value)}
+		value := facts.Operand{Type: s.Info.TypeOf(pair.Value), Expr: pair.Value}
 		if edit.Plain(pair.Value) {
 			value.Text = s.Source(pair.Value)
 		}
-		column := constant.StringVal(s.Info.Types[pair.Key].Value)
-		u.values[column], u.exprs[column] = value, pair.Value
+		u.values[constant.StringVal(s.Info.Types[pair.Key].Value)] = value
 	}
 	return u, nil
 }
@@ -117,7 +113,7 @@ func (u *Gorm) RelativeColumn() string {
 
 // Assign makes the update store a Go expression in one more column.
 func (u *Gorm) Assign(column, value string) error {
-	u.added, u.values[column] = column, facts.Operand{Text: value}
+	u.added, u.values[column] = strconv.Quote(column)+": "+value, facts.Operand{Text: value}
 	return nil
 }
 
@@ -139,41 +135,19 @@ func (u *Gorm) AndWhere(column string, condition func(stored string) string) err
 	return nil
 }
 
-// KeepGreater makes the update keep the stored value of a column if that is greater than the new one.
-func (u *Gorm) KeepGreater(column string) error {
-	if u.values[column].Text == "" {
-		return errors.New("the new value of " + column + " is not in a variable or field")
-	}
-	u.growing = column
-	return nil
-}
-
 // Apply adds the changes to e.
 func (u *Gorm) Apply(e *edit.Edits) {
 	s, args := u.site, u.site.Call.Args
 	_, last := s.Method(s.Call)
 	e.Behind(last.X, "."+lineBreak(s, last.X.End(), last.Sel.Pos(), last.Sel)+"Where("+strings.Join(u.where, ", ")+")")
-	if x := u.exprs[u.growing]; x != nil {
-		e.Replace(x, u.newValue(e, u.growing))
-	}
-	pair := strconv.Quote(u.added) + ": " + u.newValue(e, u.added)
 	switch {
 	case u.added == "":
 	case len(args) == 2:
 		e.Behind(last.Sel, "s") // Updates or UpdateColumns
-		e.Replace(edit.SpanOf(args), "map[string]"+s.Any()+"{"+s.Source(args[0])+": "+s.Source(args[1])+", "+pair+"}")
+		e.Replace(edit.SpanOf(args), "map[string]"+s.Any()+"{"+s.Source(args[0])+": "+s.Source(args[1])+", "+u.added+"}")
 	default:
-		appendElement(e, s, args[0].(*ast.CompositeLit), pair)
+		appendElement(e, s, args[0].(*ast.CompositeLit), u.added)
 	}
-}
-
-// newValue returns the Go expression that the changed call has for a column.
-func (u *Gorm) newValue(e *edit.Edits, column string) string {
-	value := u.values[column].Text
-	if column == "" || column != u.growing {
-		return value
-	}
-	return fmt.Sprintf(`%s.Expr("CASE WHEN %s > ? THEN %[2]s ELSE ? END", %s, %[3]s)`, e.Import("gorm.io/gorm"), column, value)
 }
 
 // lineBreak returns a new line that is indented like n if two positions are on different lines, or else "".

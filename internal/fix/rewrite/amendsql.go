@@ -28,7 +28,6 @@ type Update interface {
 	Assign(column, value string) error
 	NewValue(column string) (string, error)
 	AndWhere(column string, condition func(stored string) string) error
-	KeepGreater(column string) error
 	Apply(*edit.Edits)
 }
 
@@ -182,7 +181,7 @@ func (q *SQL) Stored(column string) facts.Operand {
 			continue
 		}
 		if arg := q.Argument(c); arg != nil {
-			return facts.Operand{Text: q.site.Source(arg), Type: q.site.Info.TypeOf(arg)}
+			return facts.Operand{Text: q.site.Source(arg), Type: q.site.Info.TypeOf(arg), Expr: arg}
 		}
 		owner := edit.Final(q.site.Call.Args) // of the values for named placeholders
 		for _, field := range edit.FieldsOf(q.site.Info.TypeOf(owner)) {
@@ -213,44 +212,21 @@ func (q *SQL) Bind(value string) (placeholder string, err error) {
 // NewValue returns an SQL expression for what the statement stores in a column of an existing row.
 // A "?" is like that of [SQL.Bind].
 func (q *SQL) NewValue(column string) (string, error) {
-	value, arg, err := q.newValue(column)
-	if value == "?" {
-		return q.Bind(q.args[arg].text)
-	}
-	return value, err
-}
-
-// newValue is like NewValue, but for a "?" it only returns the index of the argument.
-func (q *SQL) newValue(column string) (value string, arg int, err error) {
 	placeholder := sqltext.Placeholder(q.text, column)
 	for _, c := range q.Statement().Updates() {
 		switch {
 		case c.Name != column:
 		case c.From == sqltext.FromExcluded && c.Ref == column:
-			return "EXCLUDED." + column, 0, nil
+			return "EXCLUDED." + column, nil
 		case placeholder != "" && placeholder[0] != '?':
-			return placeholder, 0, nil
+			return placeholder, nil
 		case placeholder == "?" && 0 < c.Param && c.Param <= len(q.args):
-			if x := q.args[c.Param-1].expr; x == nil || edit.Plain(x) { // it can be evaluated twice
-				return placeholder, c.Param - 1, nil
+			if arg := q.args[c.Param-1]; arg.expr == nil || edit.Plain(arg.expr) { // it can be evaluated twice
+				return q.Bind(arg.text)
 			}
 		}
 	}
-	return "", 0, errors.New(column + " is not set from a placeholder that a condition could use again")
-}
-
-// KeepGreater makes the statement keep the stored value of a column if that is greater than the new one.
-// It must follow each call of [SQL.NewValue] for that column.
-func (q *SQL) KeepGreater(column string) error {
-	value, arg, err := q.newValue(column)
-	if err != nil {
-		return err
-	}
-	if value == "?" {
-		q.args = slices.Insert(q.args, arg, argument{text: q.args[arg].text})
-	}
-	in, ok := sqltext.KeepGreater(q.text, column, value)
-	return q.insert(in, ok, errors.New("the fix cannot rewrite the assignment to "+column))
+	return "", errors.New(column + " is not set from a placeholder that a condition could use again")
 }
 
 // AndWhere adds a condition on a column to an UPDATE, or to the update of an upsert. The argument

@@ -45,47 +45,20 @@ func KeepWhere(s, column, condition string, isTimestamp func(column string) bool
 			return Insertion{}, false
 		}
 	}
-	value := a.assigned(column)
-	if value.hi-value.lo != 1 || a.toks[value.lo].kind != isParam && a.toks[value.lo].kind != isString {
-		return Insertion{}, false
-	}
-	return a.keep(value, func(string) string { return condition })
-}
-
-// KeepGreater makes an UPDATE, or the update of an upsert, keep the stored value of a column if that is
-// greater than the new one. value spells the new one; it precedes the assigned expression.
-func KeepGreater(s, column, value string) (Insertion, bool) {
-	a, ok := parseAmendable(s)
-	if !ok {
-		return Insertion{}, false
-	}
-	return a.keep(a.assigned(column), func(stored string) string { return stored + " > " + value })
-}
-
-// assigned returns the expression that the SET clause assigns to a column, which is empty if there is none.
-func (a *amendable) assigned(column string) span {
-	for _, item := range a.commas(a.clause(span{a.first("SET") + 1, len(a.toks)})) {
-		if equals := a.find(item, "="); equals < item.hi && a.at(equals-1).kind == isWord && a.ident(equals-1) == strings.ToLower(column) {
-			return span{equals + 1, item.hi}
+	for i := range a.toks[:a.last("WHERE")] {
+		namesColumn := a.top(i) && a.toks[i].kind == isWord && strings.EqualFold(a.toks[i].text, column)
+		if !namesColumn || a.up(i+1) != "=" || i+3 >= len(a.toks) {
+			continue
 		}
+		if next := a.up(i + 3); next != "," && next != "WHERE" || a.toks[i+2].kind != isParam && a.toks[i+2].kind != isString {
+			return Insertion{}, false
+		}
+		from := a.toks[i+2].off
+		to := from + len(strings.TrimRight(s[from:a.toks[i+3].off], " \t\r\n"))
+		name := s[a.toks[i].off : a.toks[i].off+len(column)]
+		return Insertion{from, to - from, "CASE WHEN " + condition + " THEN " + name + " ELSE " + s[from:to] + " END"}, true
 	}
-	return span{}
-}
-
-// keep replaces an assigned value by the stored one where a condition on that holds. It uses CASE,
-// because the databases differ in the name of GREATEST, and in what it makes of NULL.
-func (a *amendable) keep(value span, condition func(stored string) string) (Insertion, bool) {
-	if value.empty() {
-		return Insertion{}, false
-	}
-	from, end := a.toks[value.lo].off, len(a.s)
-	if value.hi < len(a.toks) {
-		end = a.toks[value.hi].off
-	}
-	assigned, name := strings.TrimRight(a.s[from:end], "; \t\r\n"), a.toks[value.lo-2]
-	stored := strings.TrimPrefix(a.table+"."+a.s[name.off:name.off+len(name.text)], ".")
-	text := "CASE WHEN " + condition(stored) + " THEN " + stored + " ELSE " + assigned + " END"
-	return Insertion{from, len(assigned), text}, !containsAny(assigned, "--", "/*", "#")
+	return Insertion{}, false
 }
 
 // amendable is a statement that conditions may be added to.

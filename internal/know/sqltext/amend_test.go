@@ -50,24 +50,6 @@ func TestKeepWhere(t *testing.T) {
 	}
 }
 
-func TestKeepGreater(t *testing.T) {
-	for _, c := range []struct{ in, value, want string }{
-		{"UPDATE t SET a = $2, V=$3::bigint\nWHERE v = $1", "$3", "UPDATE t SET a = $2, V=CASE WHEN V > $3 THEN V ELSE $3::bigint END\nWHERE v = $1"},
-		{"UPDATE t SET t.v = ?, a = ? WHERE id = ?", "?", "UPDATE t SET t.v = CASE WHEN v > ? THEN v ELSE ? END, a = ? WHERE id = ?"},
-		{
-			"INSERT INTO s.t (id, v) VALUES ($1, $2) ON CONFLICT (id) DO UPDATE SET v = EXCLUDED.v;", "EXCLUDED.v",
-			"INSERT INTO s.t (id, v) VALUES ($1, $2) ON CONFLICT (id) DO UPDATE SET v = CASE WHEN s.t.v > EXCLUDED.v THEN s.t.v ELSE EXCLUDED.v END;",
-		},
-		{"UPDATE t SET a = $2 WHERE v = $1", "$1", ""},
-		{"UPDATE t SET v = $2 -- the version\nWHERE id = $1", "$2", ""},
-	} {
-		got, ok := KeepGreater(c.in, "v", c.value)
-		if ok != (c.want != "") || ok && got.in(c.in) != c.want {
-			t.Errorf("%s\n got %+v %v", c.in, got, ok)
-		}
-	}
-}
-
 func TestAssign(t *testing.T) {
 	for _, c := range []struct {
 		in, want string

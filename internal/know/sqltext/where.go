@@ -154,14 +154,14 @@ func (c *conditions) terms(s span, not bool, depth int) {
 	c.out = append(c.out, Or(operands)...)
 }
 
-// FirstEventDay is the earliest date that is taken for the time of an event. An earlier time is
+// firstEventDay is the earliest date that is taken for the time of an event. An earlier time is
 // Go's zero time or the Unix time 0 in some zone, and stands for a missing one.
-const FirstEventDay = "1970-01-02"
+const firstEventDay = "1970-01-02"
 
 // admitsZeroTime reports whether a term is true only for a missing time, as $3 < DATE '0002-01-01' is. As
 // the last operand of an OR, it lets no message that has a time pass a guard.
 func (c *conditions) admitsZeroTime(s span) bool {
-	return s.hi-s.lo > 3 && c.at(s.hi-3).up == "<" && c.at(s.hi-2).up == "DATE" && oneOf(c.at(s.hi-1).text, "0002-01-01", FirstEventDay)
+	return s.hi-s.lo > 3 && c.at(s.hi-3).up == "<" && c.at(s.hi-2).up == "DATE" && oneOf(c.at(s.hi-1).text, "0002-01-01", firstEventDay)
 }
 
 // markUnset sets OrUnset in the operands of an OR whose last one is s.

@@ -69,7 +69,7 @@ func (s *Trips) wrongGorm(ctx context.Context, e Moved) error {
 }
 
 func (s *Trips) wrongMongo(ctx context.Context, e Moved) error {
-	_, err := s.docs.UpdateOne(ctx, bson.M{"_id": e.ID}, bson.M{"$set": bson.M{"state": e.State}}) // want unguarded
+	_, err := s.docs.UpdateOne(ctx, bson.M{"_id": e.ID}, bson.M{"$set": bson.M{"state": "started"}}) // want unguarded
 	return err
 }
 
@@ -80,7 +80,7 @@ func (s *Trips) wrongNumber(ctx context.Context, e Moved) error {
 // wrongAnswered answers whether there was a document: a late message would be told of one that
 // is not there, so there is no fix.
 func (s *Trips) wrongAnswered(ctx context.Context, e Moved) (bool, error) {
-	res, err := s.docs.UpdateOne(ctx, bson.M{"_id": e.ID}, bson.M{"$set": bson.M{"state": e.State}}) // want unguarded
+	res, err := s.docs.UpdateOne(ctx, bson.M{"_id": e.ID}, bson.M{"$set": bson.M{"state": "started"}}) // want unguarded
 	if err != nil {
 		return false, err
 	}

@@ -2,7 +2,7 @@ messages:
   example.com/services/env.Payload: {id: EventID, time: At}
 tables:
   bookings: {columns: {status: {final: [cancelled]}}}
-  rides: {columns: {status: {final: [cancelled]}}}
+  rides: {columns: {status: {transitions: {confirmed: [cancelled]}}}}
   members: {columns: {last_paid_at: {increasing: true}}}
   parcels: {version: occurred_at}
   Shipment: {version: updated_at}
