@@ -5,6 +5,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/ir/cfg"
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
@@ -90,7 +91,11 @@ func (c *Evaluator) reactionTo(path []ir.Call, h handlers.Handler) Reaction {
 	if route := c.chains.FromRoot(path); route != nil { // a dispatcher settles the messages of its handlers
 		path = route
 	}
-	switch fate := c.After(path, outcome.Fails); {
+	fate := c.After(path, outcome.Fails)
+	if !fate.IsFinal() && fate != Forwarded && c.isAckedBefore(path) { // the evaluator sees only what follows the failure
+		fate = Acknowledged
+	}
+	switch {
 	case fate == Redelivered && h.OnError == ir.Skip && !c.p.Summary.Reach(path[0].Func.Symbol).Has(ir.Receives):
 		return Skip // the handler returns the error to a library that reads on
 	case fate == Redelivered:
@@ -105,4 +110,24 @@ func (c *Evaluator) reactionTo(path []ir.Call, h handlers.Handler) Reaction {
 		return Reject
 	}
 	return UnknownReaction
+}
+
+// isAckedBefore reports whether each way to the last call of path acknowledges the message first.
+func (c *Evaluator) isAckedBefore(path []ir.Call) bool {
+	return slices.ContainsFunc(path, func(at ir.Call) bool {
+		return at.Func.Any(func(n *ir.Node) bool { return cfg.GraphOf(at.Func).AlwaysPrecedes(n, at.Node) && c.alwaysAcks(n) })
+	})
+}
+
+// alwaysAcks reports whether n is an acknowledgement, or calls a helper that makes one without a condition.
+func (c *Evaluator) alwaysAcks(n *ir.Node) bool {
+	isAck := func(n *ir.Node) bool { return n.HasEffect(func(e *ir.Effect) bool { return e.Kind == catalog.Ack }) }
+	helper := c.p.IR.Funcs[n.Static]
+	switch {
+	case n.Kind != ir.NodeCall:
+		return false
+	case helper == nil:
+		return isAck(n)
+	}
+	return isAck(n) || helper.Any(func(inner *ir.Node) bool { return isAck(inner) && len(cfg.GraphOf(helper).Decisions(inner)) == 0 })
 }
