@@ -193,7 +193,7 @@ func (cfg Config) runnerConfig() (runner.Config, error) {
 		Tags: strings.Join(cfg.Tags, ","), Tests: cfg.Tests, Env: append(os.Environ(), cfg.Env...), All: cfg.AllFunctions,
 		SettingsFile: cfg.SettingsFile, Enable: cfg.Enable, Also: cfg.Also, Disable: cfg.Disable, Doubtful: catalog.Doubtful(cfg.Doubtful),
 		Baseline: cfg.Baseline, NewFrom: cfg.NewFrom, Compare: cfg.Compare, RequireRepaired: cfg.RequireRepaired, ErrorsOnly: cfg.ErrorsOnly,
-		KeepSources: cfg.Fix != FixNone, Progress: cfg.Progress, CacheDir: cfg.CacheDir, Repairs: repairs,
+		KeepSources: cfg.Fix != FixNone, Progress: cfg.Progress, CacheDir: cfg.CacheDir, Repairs: repairs, CheckPromises: true,
 	}.WithoutLinks(), err
 }
 

@@ -7,6 +7,7 @@
 package fix
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 
@@ -31,8 +32,24 @@ func Decline(reason string) []finding.Fix {
 	return []finding.Fix{{Declined: &finding.NoFix{Reason: reason}}}
 }
 
-// Declined is like [Decline] for the error of a fact or a rewrite.
-func Declined(err error) []finding.Fix { return Decline(err.Error()) }
+// Declined is like [Decline] for the error of a fact or a rewrite. For an error from [Ask], it is like [Require].
+func Declined(err error) []finding.Fix {
+	if q, ok := errors.AsType[*question](err); ok {
+		return Require(err.Error(), q.need)
+	}
+	return Decline(err.Error())
+}
+
+// A question is an obstacle that a prerequisite would remove.
+type question struct {
+	obstacle string
+	need     finding.Prerequisite
+}
+
+func (q *question) Error() string { return q.obstacle }
+
+// Ask returns the error for an obstacle that a prerequisite would remove.
+func Ask(obstacle string, need finding.Prerequisite) error { return &question{obstacle, need} }
 
 // Require is like [Decline] if a prerequisite would remove the obstacle. Package plan asks for it
 // only if a fix then follows. A fixer may concatenate several results as alternatives.
@@ -52,11 +69,14 @@ type Proposal struct {
 	Likely bool
 }
 
-// Propose is like [Require] for a setting.
-func Propose(reason string, p Proposal) []finding.Fix {
+// Prerequisite returns the need for the proposed setting.
+func (p Proposal) Prerequisite() finding.Prerequisite {
 	settings := fmt.Sprintf("%s: {%q: %s}", p.Fact.Section, p.Fact.Key, p.Value)
-	return Require(reason, finding.Prerequisite{Fact: &p.Fact, Settings: settings, Likely: p.Likely})
+	return finding.Prerequisite{Fact: &p.Fact, Settings: settings, Likely: p.Likely}
 }
+
+// Propose is like [Require] for a setting.
+func Propose(reason string, p Proposal) []finding.Fix { return Require(reason, p.Prerequisite()) }
 
 // NoForm is the reason for a finding whose fixer returns nothing.
 const NoForm = "the fix knows no edit for code of this form"

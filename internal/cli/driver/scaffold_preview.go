@@ -24,13 +24,7 @@ func (o *scaffoldOptions) preview(ctx context.Context, plan *scaffold.Plan) {
 		return
 	}
 	cfg := runner.Config{Dir: target.Root, Patterns: []string{"./..."}, Tags: o.tags, SettingsFile: o.settingsFile}
-	cfg.Overlay = map[string][]byte{}
-	for _, f := range plan.Files {
-		cfg.Overlay[f.Name] = f.Data
-	}
-	for _, f := range plan.Edits {
-		cfg.Overlay[f.Name] = f.Data
-	}
+	cfg.Overlay = plan.Overlay()
 	var findings []finding.Finding
 	isOn := map[string]bool{}
 	// The inbox does not depend on the module, so it is written even if that does not load.

@@ -23,9 +23,9 @@ func Fix(p *fix.Package, f *finding.Finding) []finding.Fix {
 		return nil
 	}
 	if d := f.Check; d != nil && d.UnseenEffect {
-		return fix.Decline("the fix cannot tell which handler runs after this check, and so finds no transaction to use")
+		return fix.Decline("the fix cannot see the code that does the work after this check, and so finds no transaction to use")
 	} else if d != nil && !d.StoredEffect {
-		return fix.Decline("the fix cannot show that one transaction can cover the effect")
+		return fix.Decline("the work is outside the database, so it cannot share a transaction with the record of the message")
 	}
 	var declined []finding.Fix
 	for _, repair := range []func(*fix.Package, *finding.Finding) ([]finding.Fix, error){heedClaim, joinMark, joinClaim, passDown, acrossLayers} {
@@ -100,7 +100,7 @@ func checkInside(call *edit.Site, list []ast.Stmt) error {
 // checkPool fails unless a call begins its transaction on pool.
 func checkPool(begin *edit.Site, pool ast.Expr) error {
 	if !facts.BeginsOn(begin, pool) {
-		return errors.New(begin.CalleeName(begin.Call) + " is not known to use " + begin.Source(pool) + ", which holds the record")
+		return facts.AskForPool(begin, begin.CalleeName(begin.Call)+" is not known to use "+begin.Source(pool)+", which holds the record")
 	}
 	return nil
 }

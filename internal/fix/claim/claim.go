@@ -64,6 +64,9 @@ func Fix(r Request) []finding.Fix {
 	}
 	p := &planner{inbox: in, visited: map[*ast.CallExpr]bool{}}
 	if !p.place(r) {
+		if err := checkImplemented(r.Write); err != nil { // no setting or scaffold would help
+			return fix.Declined(err)
+		}
 		return p.decline()
 	}
 	change := r.Write.Change()
@@ -92,6 +95,15 @@ func Fix(r Request) []finding.Fix {
 		fixes[0].NewContexts, fixes[0].Repairs = mocked, repairs
 	}
 	return fixes
+}
+
+// checkImplemented fails if a write is known only by the name of an interface's method, and is outside any transaction.
+func checkImplemented(write *edit.Site) error {
+	isAbstract := facts.Describe(write.Package, write.Call).IsGuess && len(facts.Callees(write.Package, write.Call)) == 0
+	if !isAbstract || facts.MayBeInTx(write) {
+		return nil
+	}
+	return errors.New(write.CalleeName(write.Call) + " runs in no transaction that could also record the message, and the fix sees no implementation of its interface to which it could add one")
 }
 
 // A placement is a claim at one place in the code.

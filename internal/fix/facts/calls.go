@@ -34,6 +34,8 @@ type Call struct {
 	Refuses bool
 	// WritesBody reports whether the call writes to an http.ResponseWriter, directly or through an encoder.
 	WritesBody bool
+	// IsGuess reports whether only its name or its shape gives the call its effect.
+	IsGuess bool
 	// Broker is that of the catalog entry.
 	Broker string
 	// Statements holds what the call itself runs on a database, or passes to a helper as text.

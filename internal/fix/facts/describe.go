@@ -53,6 +53,7 @@ func (p *Program) describe(end token.Position) Call {
 		out.Responds = n.Response != ir.NoResponse
 		out.Refuses = n.Response == ir.ResponseError || n.Response == ir.ResponseUnknown
 		out.WritesBody = n.WritesBody()
+		out.IsGuess = n.HasEffect((*ir.Effect).IsGuess)
 		p.addCallees(&out, c, map[string]bool{})
 	}
 	return out

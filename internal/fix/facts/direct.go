@@ -26,6 +26,8 @@ type Sender struct {
 	Callee string
 	// IsStored reports whether the call stores its messages.
 	IsStored bool
+	// Topics holds the topics of its messages as the settings name them, as far as the call shows them.
+	Topics []string
 }
 
 // SendersBeside returns the calls that lead to a client of the publish s, outermost first. It walks up
@@ -143,11 +145,16 @@ func (w *senderWalk) visit(path []ir.Call) bool {
 		return false
 	case slices.ContainsFunc(w.relays, func(r *recovery.Relay) bool { return r.Func == c.Func }): // it sends stored messages
 		return false
-	case w.prog.OrderIntent(path, model.Topics(w.from, path)).Unordered:
+	case w.prog.OrderIntentIn(w.catalog, path, model.Topics(w.from, path)).Unordered:
 		return false
 	}
 	sender := Sender{Pos: c.Node.Pos.Start(), Callee: c.Node.Text}
 	sender.IsStored = !c.Func.Synthetic && w.isStored(sender.Pos)
+	for _, topic := range model.Topics(w.from, path) {
+		if topic.Pattern() == topic.String() {
+			sender.Topics = append(sender.Topics, topic.String())
+		}
+	}
 	isDirect := !sender.IsStored && w.mayRunDirectly(path)
 	if !c.Func.Synthetic && (isDirect || sender.IsStored) {
 		w.found = append(w.found, sender)

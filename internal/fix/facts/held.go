@@ -44,10 +44,15 @@ func checkSharedState(s *edit.Site, code ast.Node, path []ir.Call) error {
 				continue
 			}
 			used, written := MemoryOf(caller.File, stmt, nil)
-			if stmt.Pos() < caller.Call.Pos() && !edit.Is[*ast.DeferStmt](stmt) {
+			isEarlier := stmt.Pos() < caller.Call.Pos() && !edit.Is[*ast.DeferStmt](stmt)
+			if isEarlier {
 				used = written
 			}
-			if i := slices.IndexFunc(changed, func(v *types.Var) bool { return used.Vars[v] }); i >= 0 {
+			switch i := slices.IndexFunc(changed, func(v *types.Var) bool { return used.Vars[v] }); {
+			case i < 0:
+			case isEarlier:
+				return errors.New("the handler changes " + changed[i].Name() + " before " + s.CalleeName(s.Call) + ", and the fix cannot move that change into the transaction")
+			default:
 				return errors.New("a duplicate would skip a change to " + changed[i].Name() + ", which the rest of the handler uses")
 			}
 		}

@@ -144,7 +144,9 @@ func BeginsOn(begin *edit.Site, pool ast.Expr) bool {
 				continue
 			}
 			isSpelledAlike := (fn.Node == begin.Call || isOwnMethod) && fn.Source(x) == begin.Source(pool)
-			if !isSpelledAlike && !origin.OriginOf(m, fn.Package, x).Same(origin.OriginOf(m, begin.Package, pool)) {
+			used, wanted := origin.OriginOf(m, fn.Package, x), origin.OriginOf(m, begin.Package, pool)
+			isDeclared := SharesPool(begin) && !used.Distinct(wanted)
+			if !isSpelledAlike && !isDeclared && !used.Same(wanted) {
 				return false
 			}
 			isMentioned = true

@@ -10,6 +10,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
+	"github.com/deliverylint/deliverylint/internal/query/recovery"
 )
 
 // Retries says what becomes of a message whose handler reports a failure.
@@ -33,7 +34,7 @@ func RetriesOf(s *edit.Site) (how Retries, err error) {
 	q := Of(s.Package)
 	chains, err := q.chainsTo(s)
 	for _, chain := range chains {
-		its, err := q.retriesOf(&chain)
+		its, err := q.retriesOf(s, &chain)
 		if err != nil {
 			return 0, err
 		}
@@ -56,17 +57,18 @@ func CheckRetriesEnd(s *edit.Site) (err error) {
 		h := chain.Handler
 		loops := h.Ack == ir.AckReturn && catalog.RedeliveryOf(h.Broker).AfterError == catalog.NoDelay || q.reachable(chain.Path[0].Func.CallSites()).Any(Requeues)
 		mayLoop := loops && !policy.Limit.IsSafe() // a dead-letter queue never gets a message that is requeued
+		mayNeverEnd := mayLoop || isUnlimited && !policy.Counter.IsValid() && !policy.DeadLetter.IsValid()
 		switch {
-		case isUnlimited && (mayLoop || !policy.Counter.IsValid() && !policy.DeadLetter.IsValid()):
+		case mayNeverEnd && showsNoLimit(policy):
 			return errors.New("the consumer has no limit for redeliveries, so a message that always fails would never end once its claim is rolled back")
-		case mayLoop: // the consumer may be configured elsewhere
-			err = errors.New("the fix cannot see a limit for the consumer's redeliveries, so a message that always fails might never end once its claim is rolled back")
+		case mayNeverEnd && !limitsRedeliveries(s): // the limit may be configured elsewhere
+			err = askForLimit(s, "the fix cannot see a limit for the consumer's redeliveries, so a message that always fails might never end once its claim is rolled back")
 		}
 	}
 	return err
 }
 
-func (p *Program) retriesOf(chain *paths.Chain) (Retries, error) {
+func (p *Program) retriesOf(s *edit.Site, chain *paths.Chain) (Retries, error) {
 	h, policy := &chain.Handler, p.prog.Recovery.RetryPolicy(chain.Path[0].Func)
 	broker := catalog.RedeliveryOf(h.Broker)
 	isLimited, isKept := policy.Limit.IsSafe(), policy.DeadLetter.IsSafe()
@@ -98,12 +100,25 @@ func (p *Program) retriesOf(chain *paths.Chain) (Retries, error) {
 		return ByBroker, nil
 	case isKept && policy.Broker == catalog.AMQPBroker:
 		return OnlyDeadLetter, nil
+	case policy.Broker == catalog.NATSBroker && showsNoLimit(policy):
+		return 0, errors.New(noMaxDeliver)
+	case (policy.Broker == catalog.NATSBroker || policy.Broker == catalog.AMQPBroker) && limitsRedeliveries(s):
+		return ByBroker, nil
 	case policy.Broker == catalog.NATSBroker:
-		return 0, errors.New("no MaxDeliver could be traced to this handler, so a message that always fails might come back forever")
+		return 0, askForLimit(s, noMaxDeliver)
 	case policy.Broker == catalog.AMQPBroker:
-		return 0, errors.New("the fix could not tell whether this queue has a dead-letter exchange")
+		return 0, askForLimit(s, "the fix could not tell whether this queue has a dead-letter exchange")
 	}
 	return 0, errors.New("the fix could not find both a limit for retries and a place for a message that always fails")
+}
+
+const noMaxDeliver = "no MaxDeliver could be traced to this handler, so a message that always fails might come back forever"
+
+// showsNoLimit reports whether the code rules out a limit in the broker's own configuration. Kafka counts no
+// deliveries, and a consumer of JetStream has only the limit that it is created with. A policy of RabbitMQ,
+// in contrast, also applies to a queue that the code declares.
+func showsNoLimit(policy recovery.RetryPolicy) bool {
+	return catalog.OffsetBrokers.Has(policy.Broker) || policy.Broker == catalog.NATSBroker && policy.Declared && !policy.Limit.IsValid()
 }
 
 // HandsBack reports whether the function of s reacts to a failure of that call by starting the

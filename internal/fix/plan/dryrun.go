@@ -15,7 +15,7 @@ import (
 
 // This file runs a fixer as if the module had what the fixer lacks.
 //
-// A fixer that lacks an inbox or a setting declines with a [finding.Prerequisite]. The
+// A fixer that lacks an inbox, a setting or a durable publish declines with a [finding.Prerequisite]. The
 // fixer then runs again as if that were met, until it offers a fix or meets an
 // obstacle in the code.
 //
@@ -71,7 +71,7 @@ func (s *search) follow(results []finding.Fix, met []finding.Prerequisite) (find
 	var deadEnd finding.NoFix
 	for _, r := range results {
 		isSame := func(m finding.Prerequisite) bool {
-			return m.Scaffold == r.Requires.Scaffold && m.Settings == r.Requires.Settings
+			return m.Scaffold == r.Requires.Scaffold && m.Settings == r.Requires.Settings && m.Change == r.Requires.Change
 		}
 		if r.Requires == nil {
 			deadEnd = firstObstacle(deadEnd, *r.Declined)
@@ -83,6 +83,7 @@ func (s *search) follow(results []finding.Fix, met []finding.Prerequisite) (find
 		need := *r.Requires
 		if need.Scaffold != "" {
 			need.Command = new(scaffoldWith(s.pkg, need.Scaffold))
+			_, need.Dir = s.pkg.GeneratedDir(need.Scaffold)
 		}
 		rest, route := s.try(append(slices.Clip(met), need))
 		if route != nil {
@@ -110,33 +111,38 @@ func firstObstacle(a, b finding.NoFix) finding.NoFix {
 
 // askFor returns the clause that asks the user to meet a prerequisite.
 func askFor(need finding.Prerequisite) hint.Text {
-	if need.Scaffold == "" {
+	switch {
+	case need.Fact != nil:
 		return hint.Say(need.Fact.Next())
+	case need.Change != "":
+		return hint.Say(string(need.Change))
 	}
 	return hint.Say("run ").Quote(*need.Command)
 }
 
 // try runs the fixer as if the prerequisites were met, and follows its results.
 func (s *search) try(met []finding.Prerequisite) (finding.NoFix, *finding.FixRoute) {
-	pkg, cat := s.pkg, facts.Of(s.pkg).Catalog()
+	pkg, premises := s.pkg, facts.Of(s.pkg).Premises()
 	for _, need := range met {
-		if need.Scaffold != "" {
+		switch {
+		case need.Fact != nil:
+			cat, _, err := premises.Catalog.With("settings", []byte(need.Settings))
+			if err != nil {
+				return finding.NoFix{Reason: "the settings cannot describe this code"}, nil
+			}
+			premises.Catalog = cat
+		case need.Change != "":
+			premises.Change = need.Change
+		default:
 			module := s.withInbox()
 			if module == nil { // the reason for needing it stands
 				return finding.NoFix{}, nil
 			}
 			pkg = module.PackageOf(s.finding.Pos.Filename)
-			continue
-		}
-		var err error
-		if cat, _, err = cat.With("settings", []byte(need.Settings)); err != nil {
-			return finding.NoFix{Reason: "the settings cannot describe this code"}, nil
 		}
 	}
 	results := func() []finding.Fix {
-		if cat != facts.Of(pkg).Catalog() {
-			defer facts.UseCatalog(pkg.Module, cat)()
-		}
+		defer facts.Suppose(pkg.Module, premises)()
 		return s.fixer(pkg, s.finding)
 	}()
 	return s.follow(results, met)

@@ -32,9 +32,12 @@ func Hint(f *finding.Finding) *finding.FixHint {
 	}
 	var hint finding.FixHint
 	for _, need := range f.FixRoute.Needs {
-		if need.Scaffold == "" {
+		switch {
+		case need.Fact != nil:
 			hint.Steps = append(hint.Steps, settingStep(need))
-		} else {
+		case need.Change != "":
+			hint.Steps = append(hint.Steps, finding.PlanStep{Text: phrase.UpperFirst(string(need.Change)) + "."})
+		default:
 			hint.Steps = append(hint.Steps, finding.PlanStep{Text: "Generate an inbox package, and follow the steps that this prints:", Command: need.Command})
 		}
 	}

@@ -11,12 +11,12 @@ import (
 // [DryRunner.Explain] it is cheap enough for every report.
 
 // TrySettings returns a fixer like by, for one finding. It sets FixSetting if by proposes a setting, and offers
-// a fix once it has that.
+// a fix once it has that. A fixer may also propose a setting beside its fix, for a fix without a migration.
 func (r *DryRunner) TrySettings(by fix.Fixer) fix.Fixer {
 	isFirst := true // later calls are dry runs, which presume more
 	return func(p *edit.Package, f *finding.Finding) []finding.Fix {
 		results := by(p, f)
-		if isFirst && len(fix.Offered(results)) == 0 {
+		if isFirst {
 			onlyFixes := func(p *edit.Package, f *finding.Finding) []finding.Fix { return fix.Offered(by(p, f)) }
 			s := &search{DryRunner: r, fixer: onlyFixes, pkg: p, finding: f}
 			f.FixSetting = s.sufficientSetting(results)

@@ -12,10 +12,12 @@ import (
 	"golang.org/x/tools/go/types/typeutil"
 
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
+	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
 	"github.com/deliverylint/deliverylint/internal/fix/origin"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
 // A client is a library whose publish a relay cannot simply repeat. The template of a route adapts it.
@@ -97,9 +99,15 @@ func isRedisSend(s *edit.Site) bool {
 // name is that of the publish.
 func checkSend(s *edit.Site, name string) error {
 	const kafkaGo = "github.com/segmentio/kafka-go"
+	isCoreNATS := s.Is(s.Call, natsPath, "Conn", "Publish", "PublishMsg")
 	switch why := facts.Unconfirmed(s); {
+	case isCoreNATS && facts.Of(s.Package).Premises().Change == finding.UseJetStream:
 	case why != "":
-		return errors.New(name + " can return nil for a message that is lost (" + why + "), and a relay would mark it as sent")
+		obstacle := name + " can return nil for a message that is lost (" + why + "), and a relay would mark it as sent"
+		if isCoreNATS {
+			return fix.Ask(obstacle, finding.Prerequisite{Change: finding.UseJetStream})
+		}
+		return errors.New(obstacle)
 	case s.Is(s.Call, kafkaGo, "Writer", "WriteMessages") && waitsForBatch(s.Module, s.Lookup(kafkaGo, "Writer")):
 		return errors.New(name + " waits up to a second for its kafka.Writer to fill a batch, which a relay would do for each message unless BatchSize is 1")
 	case isFranzSend(s) && usesFranzOption(s, "NoAck"):

@@ -160,7 +160,7 @@ func fixAlone(p *edit.Package, f *finding.Finding) ([]finding.Fix, storage) {
 	case len(generated) > 0:
 		results = generated
 	default:
-		results = declineUnstored(p, job)
+		results = declineUnstored(p, job, half)
 	}
 	return results, own
 }
@@ -170,15 +170,27 @@ func hasWiredOutbox(m *edit.Module) bool {
 	return slices.ContainsFunc(m.Lookup("WithTx"), func(obj types.Object) bool { return ssax.IsWiredOutbox(obj.Pkg()) })
 }
 
-// declineUnstored declines a publish that no outbox function can replace.
-func declineUnstored(p *edit.Package, publish *edit.Site) []finding.Fix {
+// declineUnstored declines a publish that no outbox function can replace. half is its write or commit, or nil.
+func declineUnstored(p *edit.Package, publish, half *edit.Site) []finding.Fix {
 	switch {
 	case len(facts.Of(p).Outbox().Writers) > 0, len(facts.Of(p).Relays()) > 0:
 		return fix.Decline("the fix found no outbox function that takes the arguments of this publish")
 	case publish == nil:
 		return fix.Decline("the publish is no call that the fix can edit")
+	case half == nil:
+		return fix.Decline("the write and the publish are in different files, and the fix cannot pass a transaction between them")
 	}
-	return fix.Decline("the fix found no transaction of the write that it could use at this publish")
+	runner := cmp.Or(facts.TxRunner(half), half)
+	name := runner.CalleeName(runner.Call)
+	switch {
+	case literalOf(runner.Call) != nil:
+		return fix.Decline(name + " gives its function nothing that can store an event: no outbox method, and no transaction of a driver that the fix knows")
+	case facts.OpenTx(half) != nil:
+		return fix.Decline("the fix has no outbox for the transaction " + facts.OpenTx(half).Var.Name() + ", whose type is not that of a driver that it knows")
+	case facts.EffectsOf(p, half.Call).Any(facts.Transacts):
+		return fix.Decline("the transaction begins and ends inside " + name + ", so the event cannot join it from here")
+	}
+	return fix.Decline(name + " writes without a transaction, and the fix found no pool of a known driver on which to begin one for both the write and the event")
 }
 
 // byEvidence adds an assumption to the fixes of a finding that rests on names.

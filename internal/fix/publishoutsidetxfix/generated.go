@@ -53,7 +53,7 @@ func fixGenerated(job, half *edit.Site, f *finding.Finding) []finding.Fix {
 		r, err = generatedRow(job, out, carriers)
 	}
 	if err != nil {
-		return fix.Decline(err.Error())
+		return fix.Declined(err)
 	}
 	return r.offer(f.Category, half)
 }
@@ -242,11 +242,11 @@ func generatedRow(job *edit.Site, out *calledOutbox, carriers []*edit.Site) (*ro
 			err = cmp.Or(err, out.addOrdered(change, job))
 		}
 		if err != nil {
-			return fix.Decline(err.Error())
+			return fix.Declined(err)
 		}
 		started, err := rt.start(change, at.db)
 		if err != nil {
-			return fix.Decline(err.Error())
+			return fix.Declined(err)
 		}
 		assumptions := []string{
 			"the message may arrive later or twice, a failure to store it should fail the change, and a refusal by the broker should not",

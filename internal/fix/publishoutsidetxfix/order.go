@@ -1,6 +1,7 @@
 package publishoutsidetxfix
 
 import (
+	"errors"
 	"fmt"
 	"go/ast"
 	"go/token"
@@ -67,9 +68,36 @@ func checkOrder(job *edit.Site, f *finding.Finding, own storage) error {
 	}
 	call := fmt.Sprintf("%s (%s)", named.Callee, edit.Place(named.Pos))
 	for other, st := range o.storagesOf(s) { // it has a fix of its own, but for another relay
-		return fmt.Errorf("%s %s, so it would get another relay, and the messages of the two could overtake each other", call, o.whyApart(other, st))
+		return askForOrder(direct, fmt.Sprintf("%s %s, so it would get another relay, and the messages of the two could overtake each other", call, o.whyApart(other, st)))
 	}
-	return fmt.Errorf("the fix cannot move %s to the outbox too, so its messages could overtake the stored ones", call)
+	return askForOrder(direct, "the fix cannot move "+call+" to the outbox too, so its messages could overtake the stored ones")
+}
+
+// maxTopicsToAsk is the number of topics up to which a report asks whether their order matters.
+const maxTopicsToAsk = 3
+
+// askForOrder returns an obstacle that is removed if the messages of the direct senders need no order. It asks
+// about one topic. The dry run with that answer then meets the next.
+func askForOrder(direct []facts.Sender, obstacle string) error {
+	var topics []string
+	for _, sender := range direct {
+		topics = append(topics, sender.Topics...)
+	}
+	topics = slices.Compact(slices.Sorted(slices.Values(topics)))
+	// A caller may fill in what its callee leaves open, so a name that is known in full goes first.
+	if resolved := slices.DeleteFunc(slices.Clone(topics), func(t string) bool { return !finding.IsResolvedTopic(t) }); len(resolved) > 0 {
+		topics = resolved
+	}
+	if len(topics) == 0 || len(topics) > maxTopicsToAsk {
+		return errors.New(obstacle)
+	}
+	const value = "{ordered: false, reason: no consumer relies on the order}"
+	return fix.Ask(obstacle, fix.Proposal{Value: value, Likely: true, Fact: finding.Fact{
+		What:      "the topic whose order does not matter",
+		Condition: fmt.Sprintf("no consumer relies on the order of the messages to %q, among themselves or with this event", finding.ShortTopic(topics[0])),
+		Section:   "topics", Key: topics[0], Value: value,
+		Cost: "those messages can overtake the stored event",
+	}}.Prerequisite())
 }
 
 type orderCheck struct {
@@ -150,7 +178,8 @@ func (o *orderCheck) storagesOf(s *edit.Site) iter.Seq2[reportedPublish, storage
 			if job == nil || job.TopLevel() != s.TopLevel() {
 				continue
 			}
-			st := memo.Get(edit.Shared[memo.Map[*finding.Finding, storage]](s.Module), other, func(*finding.Finding) storage {
+			key := storageKey{other, facts.Of(s.Package).Premises()}
+			st := memo.Get(edit.Shared[memo.Map[storageKey, storage]](s.Module), key, func(storageKey) storage {
 				if results, st := fixAlone(s.Package, other); len(fix.Offered(results)) > 0 {
 					return st
 				}
@@ -161,6 +190,12 @@ func (o *orderCheck) storagesOf(s *edit.Site) iter.Seq2[reportedPublish, storage
 			}
 		}
 	}
+}
+
+// A storageKey identifies the storage of a finding's fix. A dry run may give a finding a fix that it lacks otherwise.
+type storageKey struct {
+	finding  *finding.Finding
+	premises facts.Premises
 }
 
 // sharesRoute reports whether two publishes get the same [route].

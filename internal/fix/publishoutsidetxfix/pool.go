@@ -31,7 +31,7 @@ func throughTx(s, other *edit.Site) []finding.Fix {
 		return nil
 	}
 	if err := facts.MayShareTx(s, extentOf(s, open)); err != nil {
-		return fix.Decline(err.Error())
+		return fix.Declined(err)
 	}
 	e := s.Edits()
 	e.Replace(sel.X, open.Var.Name())

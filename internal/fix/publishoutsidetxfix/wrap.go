@@ -37,7 +37,7 @@ func (r *row) together(write *edit.Site) []finding.Fix {
 	case errors.Is(err, rewrite.ErrNoPool):
 		return nil
 	case err != nil:
-		return fix.Decline(err.Error())
+		return fix.Declined(err)
 	case rewrite.DriverOfTx(r.tx) != tx.Driver && !types.AssignableTo(tx.Operand().Type, r.tx):
 		return nil
 	}
@@ -59,7 +59,7 @@ func (r *row) together(write *edit.Site) []finding.Fix {
 	e := r.Edits()
 	begin, err := tx.Begin(e, exit, m.moved()...)
 	if err != nil {
-		return fix.Decline(err.Error())
+		return fix.Declined(err)
 	}
 	commit := "\n" + tx.CheckedCommit(e, exit)
 	if m.form.Return != nil && r.Results().Len() == 1 && len(m.Stays) == 0 && r.spawn == nil {

@@ -363,7 +363,14 @@ func (r *Route) isOn(pool varPath) bool {
 	for len(own) > 1 && len(pool) > 1 && own.last() == pool.last() {
 		own, pool = own[:len(own)-1], pool[:len(pool)-1]
 	}
-	return pool != nil && own.last() != pool.last() && originOfPool(r.site.Package, own).Same(originOfPool(r.site.Package, pool))
+	if pool == nil {
+		return false
+	}
+	ownOrigin, otherOrigin := originOfPool(r.site.Package, own), originOfPool(r.site.Package, pool)
+	if facts.SharesPool(r.site) { // the user knows, unless the code keeps the two apart
+		return !ownOrigin.Distinct(otherOrigin)
+	}
+	return own.last() != pool.last() && ownOrigin.Same(otherOrigin)
 }
 
 // CheckHolder fails if r and a change find their pools in the same field of what may be two values. The
@@ -390,5 +397,5 @@ func (r *Route) CheckJoins(tx *facts.Tx) error {
 }
 
 func (r *Route) errOtherPool(other *edit.Site) error {
-	return errors.New(r.site.CalleeName(r.site.Call) + " and " + other.CalleeName(other.Call) + " are not known to use the same connection pool")
+	return facts.AskForPool(r.site, r.site.CalleeName(r.site.Call)+" and "+other.CalleeName(other.Call)+" are not known to use the same connection pool")
 }

@@ -53,3 +53,15 @@ func Write(files []File, force bool, edits ...atomicfile.File) error {
 	}
 	return atomicfile.WriteAll(append(all, edits...))
 }
+
+// Overlay returns the contents of the files that p creates or edits, by name.
+func (p *Plan) Overlay() map[string][]byte {
+	overlay := map[string][]byte{}
+	for _, f := range p.Files {
+		overlay[f.Name] = f.Data
+	}
+	for _, f := range p.Edits {
+		overlay[f.Name] = f.Data
+	}
+	return overlay
+}

@@ -28,6 +28,8 @@ type Catalog struct {
 	schemaPaths []Named
 	// confirmed lists the functions under guesses.
 	confirmed []NamedSymbol
+	// assumptions lists the entries under assume.
+	assumptions []Assumption
 }
 
 // Builtin returns the libraries that deliverylint knows. The file of a library
@@ -69,6 +71,7 @@ func (c *Catalog) With(file string, data []byte) (*Catalog, *Config, error) {
 		shelf: c.shelf, own: own.over(c.own), outbox: names,
 		inboxes: slices.Concat(c.inboxes, cfg.Inbox.Tables), required: slices.Concat(c.required, cfg.Required),
 		schemaPaths: slices.Concat(c.schemaPaths, cfg.Schema), confirmed: slices.Concat(c.confirmed, cfg.Confirmed),
+		assumptions: slices.Concat(c.assumptions, cfg.Assumptions),
 	}, cfg, nil
 }
 

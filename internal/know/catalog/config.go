@@ -26,6 +26,8 @@ type Config struct {
 	Required []Requirement
 	// Confirmed are the functions under guesses.
 	Confirmed []NamedSymbol
+	// Assumptions are the entries under assume.
+	Assumptions []Assumption
 	// Doubtful is the value of the key doubtful, or "".
 	Doubtful Doubtful
 	// DoubtfulSource is the file and line of that key.
@@ -114,6 +116,8 @@ func sections(rules []string) []field[userFile] {
 			enum(DoubtfulValues()...), (*problems).readDoubtful},
 		{"guesses", "The functions whose role, guessed from a name, is right, so that their findings are never withheld.",
 			keyedBy(schema{"pattern": symbolPattern}, enum(confirmed)), (*problems).readGuesses},
+		{"assume", "What a fix may assume about the deployment of a function, by its full name. It changes no finding.",
+			keyedBy(schema{"pattern": symbolPattern}, objectOf(assumptionFields)), (*problems).readAssumptions},
 		{"require", "The rules that all code must follow. What cannot be verified is reported too.",
 			objectOf(requireFields()), func(p *problems, c *userFile, v pair) { readFields(p, v, &c.Config, requireFields()) }},
 		{"version", "The version of this format. It may be left out.", schema{"const": 1}, (*problems).readVersion},

@@ -49,6 +49,9 @@ func (c *Catalog) Facts() (all []Fact) {
 	for i, f := range c.confirmed {
 		function("guesses", f, func(c *Catalog) { drop(&c.confirmed, i) })
 	}
+	for i, a := range c.assumptions {
+		function("assume", a.NamedSymbol, func(c *Catalog) { drop(&c.assumptions, i) })
+	}
 	for i, t := range c.own.tables {
 		table("tables", Named{t.Name, t.Source}, func(c *Catalog) { drop(&c.own.tables, i) })
 	}
@@ -112,5 +115,9 @@ func (c *Catalog) Renamed(rename func(sym Symbol, isType bool) Symbol) (*Catalog
 	out := *c
 	out.own, out.outbox.Functions = newBook(), slicex.Map(c.outbox.Functions, function)
 	out.confirmed = slicex.Map(c.confirmed, function)
+	out.assumptions = slices.Clone(c.assumptions)
+	for i, a := range c.assumptions {
+		out.assumptions[i].NamedSymbol = function(a.NamedSymbol)
+	}
 	return &out, out.own.add(lib)
 }

@@ -95,6 +95,8 @@ func (set *Set) mayBeHandler(f *ir.Func, keepsState bool) bool {
 		return false
 	case set.IsDelegate(f.Symbol), len(f.Annotations) > 0: // the source or the user has described it
 		return false
+	case set.forwardsToHandledVariant(f):
+		return false
 	case set.summary.Reach(f.Symbol)&(ir.Writes|ir.WritesOutbox|ir.CallsExternal) == 0 && !keepsState:
 		return false
 	case declared.IsStoreMethod() && !heuristic.IsHandlerFuncName(baseName(declared)): // it may only store the event
@@ -103,6 +105,16 @@ func (set *Set) mayBeHandler(f *ir.Func, keepsState bool) bool {
 		return false
 	}
 	return true
+}
+
+// forwardsToHandledVariant reports whether f only calls its variant with a context, which a known handler runs.
+// The fix of a duplicate leaves such a function behind for other modules:
+//
+//	func OnPaid(e Paid) error { return OnPaidContext(context.Background(), e) }
+func (set *Set) forwardsToHandledVariant(f *ir.Func) bool {
+	variant := f.Symbol + "Context"
+	doesMore := func(n *ir.Node) bool { return n.Static != variant && n.Static != "context.Background" }
+	return set.reached[variant] && !slices.ContainsFunc(slices.Collect(f.Calls()), doesMore)
 }
 
 // answers reports whether f returns data, as it would for a request.

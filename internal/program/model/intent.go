@@ -94,13 +94,18 @@ func Names(s handlers.Source) []string {
 // OrderIntent returns the settings that say whether the publish at the end of path, which
 // has the given topics, is ordered. It is unordered only if all its topics are.
 func (p *Program) OrderIntent(path []ir.Call, topics []ir.Text) catalog.Intent {
-	if !p.IR.Catalog.HasIntents() {
+	return p.OrderIntentIn(p.IR.Catalog, path, topics)
+}
+
+// OrderIntentIn is like [Program.OrderIntent], with the topics of other settings.
+func (p *Program) OrderIntentIn(settings *catalog.Catalog, path []ir.Call, topics []ir.Text) catalog.Intent {
+	if !settings.HasIntents() {
 		return catalog.Intent{}
 	}
 	publisher := p.publisherIntent(path)
 	all := publisher
 	for i, t := range topics {
-		intent := p.IR.Catalog.Topic(t.String())
+		intent := settings.Topic(t.String())
 		if !intent.Ordered && !intent.Unordered {
 			intent = publisher
 		}

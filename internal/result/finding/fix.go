@@ -67,7 +67,7 @@ type Fix struct {
 	// Declined is set, and nothing else, in the result of a generator that offers
 	// no fix. It is nil in the fixes of a Finding.
 	Declined *NoFix
-	// Requires accompanies Declined if its next step is a scaffold or a setting.
+	// Requires accompanies Declined if its next step is a prerequisite.
 	Requires *Prerequisite
 }
 
@@ -81,17 +81,28 @@ type Preview struct {
 	NeedsMigration bool
 }
 
-// A Prerequisite is something outside the code of a finding that its fix needs.
+// A Prerequisite is something that the fix of a finding needs first. One of Scaffold, Fact and Change is set.
 type Prerequisite struct {
 	Scaffold Scaffold
 	// Command generates the scaffold. A dry run sets it.
 	Command *hint.Command
-	// Fact is the missing setting if Scaffold is not set, and Settings an example of it, in YAML.
-	Fact     *Fact
+	// Dir is the directory into which Command writes.
+	Dir string
+	// Change is an edit that the user must make.
+	Change CodeChange
+	// Fact is the missing setting.
+	Fact *Fact
+	// Settings is an example of that setting, in YAML.
 	Settings string
 	// Likely reports whether the code suggests the values of that example.
 	Likely bool
 }
+
+// A CodeChange is an edit by hand whose effect a dry run can suppose. Its value is a lower-case instruction.
+type CodeChange string
+
+// UseJetStream replaces a publish of core NATS.
+const UseJetStream CodeChange = "publish through JetStream, to a stream that covers the subject, since core NATS keeps no message"
 
 // A NewPackage is an outbox or an inbox to generate.
 type NewPackage struct {

@@ -1,13 +1,19 @@
 package finding
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 )
 
-// A FixRoute leads to the fix of a finding that lacks only scaffolds and settings.
+// A FixRoute leads to the fix of a finding that lacks only prerequisites.
 type FixRoute struct {
 	Needs []Prerequisite
+}
+
+// NeedsChange reports whether the user must edit code on the way to the fix.
+func (r *FixRoute) NeedsChange() bool {
+	return slices.ContainsFunc(r.Needs, func(need Prerequisite) bool { return need.Change != "" })
 }
 
 // A FixSetting is the one line of settings that a finding lacks for its fix.
@@ -43,7 +49,7 @@ type Fact struct {
 
 // Entry returns the key and the value as they stand in the section.
 func (f *Fact) Entry() string {
-	if f.Key == "*" {
+	if strings.ContainsAny(f.Key, "*{") {
 		return strconv.Quote(f.Key) + ": " + f.Value
 	}
 	return f.Key + ": " + f.Value

@@ -230,6 +230,8 @@ func (c *entryChecker) function(entry catalog.Fact) (why string, isAbsent bool) 
 		return "", false // see Unresolved
 	case c.Loaded.Types[symbol.Package] == nil:
 		return fmt.Sprintf("the entry for %s has no effect: no code here has or imports that name", strings.TrimPrefix(symbol.String(), catalog.Unqualified+".")), true
+	case entry.Key == "assume": // it is about the function's own code, whoever calls that
+		return "", false
 	case entry.Key == "publishers" && slices.ContainsFunc(c.topics(), func(u topicUse) bool { return c.passesThrough(u.path, symbol) }):
 		return "", false // it covers that publish, even if only another module calls the function
 	case !c.used()[symbol]:

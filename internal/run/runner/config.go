@@ -63,6 +63,8 @@ type Config struct {
 	CacheDir string
 	// Repairs says what the caller uses of the findings' repairs. A cached result may have more.
 	Repairs Repairs
+	// CheckPromises tries the steps that lead to a fix, for a caller that shows them; see promises.go.
+	CheckPromises bool
 	// KeepSources retains the syntax and types that [Result.PlanFixes] needs.
 	KeepSources bool
 	// Progress, if not nil, receives a description of the current work, and ""
@@ -80,6 +82,8 @@ type Config struct {
 	model    *repo.Model // set for the time of a run; see repository
 	// reverted holds the files of the Compare revision while that is analyzed.
 	reverted textfile.Overlay
+	// trialSettings holds the further lines of settings with which a promise is checked.
+	trialSettings []string
 	// omitted is that of the current attempt; see panics.go.
 	omitted crash.Omissions
 }
@@ -162,6 +166,13 @@ func readSettings(cat *catalog.Catalog, cfg Config, dir string) (*settings.Setti
 		if err := s.ReadText([]byte(more.Text), more.Name); err != nil {
 			return nil, err
 		}
+	}
+	for _, line := range cfg.trialSettings {
+		cat, _, err := s.Catalog.With("a proposed setting", []byte(line))
+		if err != nil {
+			return nil, err
+		}
+		s.Catalog = cat
 	}
 	if err := s.ReadAnswers(dir, cfg.show); err != nil {
 		return nil, err

@@ -75,6 +75,9 @@ func (s *Settings) named() []catalog.NamedSymbol {
 	for _, d := range s.Catalog.Declarations() {
 		check(d.Symbol, d.Source)
 	}
+	for _, a := range s.Catalog.Assumptions() {
+		check(a.Symbol, a.Source)
+	}
 	for _, t := range s.Catalog.OwnTypes() {
 		if ours(t.Source) {
 			check(catalog.Symbol{Package: t.Package, Name: t.Name}, t.Source)
