@@ -3,6 +3,7 @@ package deliverylint
 import (
 	"slices"
 
+	"github.com/deliverylint/deliverylint/analyzers"
 	"github.com/deliverylint/deliverylint/internal/base/hint"
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
@@ -93,7 +94,7 @@ func (c converter) fixHint(h *finding.FixHint) *FixHint {
 }
 
 func (c converter) plan(f *finding.Finding) *Plan {
-	p := plan.Completed(f, c.cfg.PatternsAround(f.Package, f.Pos.Filename))
+	p := plan.Completed(f, c.cfg.PatternsAround(f.Package, f.Pos.Filename), pageOf(f.Rule))
 	if p == nil {
 		return nil
 	}
@@ -102,6 +103,16 @@ func (c converter) plan(f *finding.Finding) *Plan {
 		Steps: convert(p.Steps, c.step), Cautions: p.Cautions, Automatic: convert(p.Automatic, c.step),
 		Command: inModule.GoBuild() + " && " + inModule.Line(p.Command), Expect: p.Expect,
 	}
+}
+
+// pageOf returns the source of a rule's page, or "" if there is no such rule.
+func pageOf(rule string) string {
+	for _, r := range analyzers.All() {
+		if r.Name == rule {
+			return r.Doc
+		}
+	}
+	return ""
 }
 
 func (c converter) step(s finding.PlanStep) PlanStep {

@@ -21,7 +21,7 @@ type Finding struct {
 	// Fixes are alternatives. If there are none, NoFix says why.
 	Fixes []Fix
 	NoFix *NoFix
-	// FixSetting is set if the finding has no fix, but gets one with a single setting.
+	// FixSetting is set if a single setting gives the finding a fix, or one that needs no migration.
 	FixSetting *FixSetting
 	// FixHint is set if the finding gets a fix after some steps. In a large module, only its plan has them.
 	FixHint *FixHint

@@ -73,8 +73,8 @@ type FixHint struct {
 
 // A Plan says how to repair a finding by hand.
 type Plan struct {
-	// Steps give the places of the finding, then what a repair must achieve, then an example if there
-	// is one for the libraries in use. The last step checks the repair.
+	// Steps give the places of the finding, then what a repair must achieve, then an example: for the
+	// libraries in use if there is one, and otherwise a general one. The last step checks the repair.
 	Steps []PlanStep
 	// Cautions are sentences about what the steps could break in this code.
 	Cautions []string

@@ -231,7 +231,7 @@ func describeCheck(g *guard.Check, v violation) *finding.DuplicateCheck {
 	d := &finding.DuplicateCheck{
 		Effect:       effect.ReportedFrame().Node.Pos.Start(),
 		StoredEffect: isDatabaseEffect(effect.Effect),
-		UnseenEffect: effect.Effect == nil,
+		UnseenEffect: isUnseen(effect),
 		MarksFirst:   v.Category == markBefore || v.Category == stateBefore || v.Category == soleGuard,
 	}
 	testsState := g.Form == ir.TestsState
@@ -252,6 +252,16 @@ func describeCheck(g *guard.Check, v violation) *finding.DuplicateCheck {
 		d.Table = accesses[0].Effect.Table
 	}
 	return d
+}
+
+// isUnseen reports whether the work w is in a handler that was not followed, or in a call without a body, such
+// as process(msg). The name of a call such as mailer.Send at least shows that its work is outside the database.
+func isUnseen(w paths.Witness) bool {
+	if w.Effect == nil {
+		return true
+	}
+	entry := w.Leaf().Entry
+	return w.Effect.Kind == catalog.SideEffect && w.Effect.Inferred && (entry == nil || entry.Action == "")
 }
 
 // usesOnlyKey reports whether a is a SQL statement that finds a row by equality alone.

@@ -19,7 +19,7 @@ func Step(n *ir.Node, predicate string) finding.Step {
 // names the table rather than the call. e may be nil.
 func Work(e *ir.Effect) string {
 	switch {
-	case e == nil:
+	case e == nil, e.Kind == catalog.SideEffect && e.Inferred: // a call without a body may do its work anywhere
 		return "the work is done"
 	case e.Kind == catalog.Publish:
 		return "a message is published"

@@ -226,7 +226,7 @@ func checkPlans(t *testing.T, v exampletest.Variant, dir string) (scaffold []str
 			for _, step := range f.Plan.Steps {
 				isOwn := func(name string) bool { return excerpts[name] == step.Code }
 				switch args := strings.Fields(step.Code); {
-				case strings.HasPrefix(step.Text, "No example"):
+				case strings.Contains(step.Text, "general example"):
 					t.Errorf("%s: %s", f.Rule, step.Text)
 				case len(args) == 0:
 				case args[0] == "deliverylint" && args[1] == "scaffold":

@@ -37,7 +37,7 @@ If a write or publish of the handler fails, the message is:
 
 If that depends on the call that fails, the column has each answer.
 
-The column "sites" counts as -unknown does. JSON also counts the optional rules.
+The column "sites" counts as -sites does. JSON also counts the optional rules.
 
 The rules for consumers check only these handlers and the code that they call.
 If a handler is missing, put //deliverylint:handler above its function.

@@ -85,8 +85,8 @@ Rules (deliverylint explain lists them):
   -config file      settings file (default: the nearest .deliverylint.yml)
 
 Coverage (a site is a place that a rule checks):
-  -unknown          list the code that was not checked, and what to do; code
-                    that has a finding is not counted here until that is gone
+  -unknown          list the places that the summary counts as not checked, and
+                    what to do; with -full or -strict, list each unknown site
   -strict           exit with 1 if a site is unknown, a repair is not proven,
                     or a changed file is not compared
 

@@ -25,6 +25,8 @@ type repairCounts struct {
 	safe   int // with -fix
 	unsafe int // with -fix -unsafe-fixes
 	manual int // by following a plan
+	// enabled counts those of manual that get a fix after the steps under "to enable a fix".
+	enabled int
 }
 
 func countRepairs(findings []deliverylint.Finding) (n repairCounts) {
@@ -36,6 +38,9 @@ func countRepairs(findings []deliverylint.Finding) (n repairCounts) {
 			n.unsafe++
 		case f.Rule != finding.DirectiveRule: // a finding about a comment has no plan
 			n.manual++
+			if f.FixSetting != nil || f.FixHint != nil {
+				n.enabled++
+			}
 		}
 	}
 	return n
@@ -73,6 +78,8 @@ func printNextStep(w io.Writer, opts options, out *deliverylint.Report) {
 		opts.say(w, "next: run with -fix to fix "+phrase.Count(repairs.safe, "finding"))
 	case repairs.unsafe > 0:
 		opts.say(w, "next: run with -fix -unsafe-fixes -diff to preview a fix for "+phrase.Count(repairs.unsafe, "finding"))
+	case repairs.enabled > 0 && !opts.diff && opts.context >= 0: // otherwise the report does not show those steps
+		opts.say(w, `next: follow the steps under "to enable a fix" for `+phrase.Count(repairs.enabled, "finding"))
 	case repairs.manual > 0 && opts.diff: // -plan excludes -diff
 		opts.say(w, "next: run with -plan in place of -fix -diff to see how to repair "+phrase.Count(repairs.manual, "finding"))
 	case repairs.manual > 0 && !opts.plan:

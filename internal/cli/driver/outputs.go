@@ -119,7 +119,7 @@ func reportOptions(env Env, opts options, o output, out *deliverylint.Report) re
 		Paths: opts.Paths(), Repo: opts.RepoPaths(), Version: release(), Compared: opts.Compare != "",
 		Color:   o.file == standard && env.color(),
 		Context: opts.context, ReadFile: os.ReadFile, Unknown: opts.unknown, Sites: opts.sites, Plans: opts.plan, Full: opts.full,
-		Flags: opts.Flags(), Suggestions: opts.suggestions,
+		Flags: opts.Flags(), Suggestions: opts.suggestions, AllUnknown: opts.listsAllUnknown(),
 	}
 	for _, f := range out.Findings {
 		if options.Flags.Patterns == nil && f.Rule != finding.DirectiveRule { // no command names a comment or a baseline entry

@@ -36,6 +36,9 @@ func printClosing(w io.Writer, opts options, out *deliverylint.Report) {
 		}
 		return
 	}
+	if opts.unknown && !opts.wantsTotals() {
+		printScope(w, opts, out)
+	}
 	if opts.wantsTotals() || opts.strict {
 		printTotals(w, opts, out)
 	}
@@ -131,7 +134,11 @@ func printTurnedOff(w io.Writer, opts options, out *deliverylint.Report) {
 }
 
 // wantsTotals reports whether a flag asks for the number of sites with each verdict.
-func (o *options) wantsTotals() bool { return o.unknown || o.sites || o.stats }
+func (o *options) wantsTotals() bool { return o.listsAllUnknown() || o.sites || o.stats }
+
+// listsAllUnknown reports whether -unknown lists each unknown site, and not only those that the summary counts.
+// -strict fails on any of them.
+func (o *options) listsAllUnknown() bool { return o.unknown && (o.full || o.strict) }
 
 // omitsFindings reports whether the text on standard output leaves out the findings, as -unknown does by itself.
 func (o *options) omitsFindings() bool {
@@ -190,13 +197,27 @@ func printTotals(w io.Writer, opts options, out *deliverylint.Report) {
 	}
 }
 
-// describeTotals says how many publishes and handlers were found, and how many sites have each verdict.
-func describeTotals(out *deliverylint.Report) string {
+// printScope says what was found, and what -unknown has left out. The summary has the only count of its list.
+func printScope(w io.Writer, opts options, out *deliverylint.Report) {
+	text := describeScope(out)
+	if report.CountOpenPlaces(out).Uncounted() > 0 {
+		text += "; add -full to also list the places that are assumed harmless, reported only on request, or part of a finding"
+	}
+	opts.say(w, text)
+}
+
+// describeScope says how many publishes and handlers were found.
+func describeScope(out *deliverylint.Report) string {
 	publishes := fmt.Sprintf("%d publishes", out.Publishes) // count would only add an s
 	if out.Publishes == 1 {
 		publishes = "1 publish"
 	}
-	text := fmt.Sprintf("%s, %s; sites: %s", publishes, phrase.Count(out.Handlers, "handler"), deliverylint.Count(out.Sites))
+	return publishes + ", " + phrase.Count(out.Handlers, "handler")
+}
+
+// describeTotals is like describeScope, and also says how many sites have each verdict.
+func describeTotals(out *deliverylint.Report) string {
+	text := fmt.Sprintf("%s; sites: %s", describeScope(out), deliverylint.Count(out.Sites))
 	isHidden := func(s deliverylint.Site) bool { return s.Suppressed && s.Verdict != deliverylint.VerdictSafe }
 	if n := slicex.Count(out.Sites, isHidden); n > 0 {
 		text += fmt.Sprintf("; %d suppressed", n)

@@ -38,6 +38,11 @@ type OpenPlaces [openKinds]int
 // NotChecked counts the places that could hold a further bug.
 func (p OpenPlaces) NotChecked() int { return p[ForUser] + p[NotUnderstood] }
 
+// Uncounted counts the places that a summary leaves out, since they are neither "not checked" nor withheld.
+func (p OpenPlaces) Uncounted() int {
+	return p[InFinding] + p[Unreached] + p[OnRequest] + p[AssumedHarmless]
+}
+
 // CountOpenPlaces counts the open places of r. Suppressed sites do not count.
 func CountOpenPlaces(r *deliverylint.Report) (counts OpenPlaces) {
 	kinds := map[token.Position]OpenKind{}
@@ -71,6 +76,21 @@ func CountOpenPlaces(r *deliverylint.Report) (counts OpenPlaces) {
 		counts[kind]++
 	}
 	return counts
+}
+
+// countedSites returns the unknown sites of r that a summary counts: as not checked, or as a withheld finding.
+func countedSites(r *deliverylint.Report) []deliverylint.Site {
+	shown, withheld := shownPlaces(r), map[token.Position]bool{}
+	for _, s := range r.Sites {
+		withheld[s.Pos] = withheld[s.Pos] || isWithheld(s)
+	}
+	isCounted := func(s deliverylint.Site) bool {
+		if withheld[s.Pos] {
+			return isWithheld(s)
+		}
+		return s.Verdict == deliverylint.VerdictUnknown && openKindOf(s, shown, r.Unreached) <= NotUnderstood
+	}
+	return slices.DeleteFunc(slices.Clone(r.Sites), func(s deliverylint.Site) bool { return !isCounted(s) })
 }
 
 // isWithheld reports whether s is unknown because its finding is withheld.

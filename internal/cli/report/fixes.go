@@ -17,8 +17,11 @@ func withSuggestion(f *deliverylint.Finding) string {
 	return finding.WithSuggestion(f.Message, f.Suggestion)
 }
 
-// maxPreview is the number of changed lines in existing files up to which the text report shows a fix.
-const maxPreview = 24
+// These are the numbers of lines up to which the text report shows the patch of a fix, by default and with -full.
+const (
+	maxPreview     = 6
+	maxFullPreview = 30
+)
 
 // preview returns the lines that show what the fix of f changes in existing files, or else how much,
 // and name what it generates.
@@ -32,7 +35,7 @@ func (t textWriter) preview(f *deliverylint.Finding) (lines []string) {
 	removed := slicex.Count(changed, isChange) - added
 	subject := "the fix also "
 	var clauses []string
-	if added+removed <= maxPreview {
+	if len(changed) <= maxPreview || t.opts.Full && len(changed) <= maxFullPreview {
 		lines = t.diffLines(changed)
 	} else {
 		subject = "the fix "
@@ -51,7 +54,11 @@ func (t textWriter) preview(f *deliverylint.Finding) (lines []string) {
 	if last := len(clauses) - 1; last > 0 {
 		clauses[last] = "and " + clauses[last]
 	}
-	return append(lines, Wrap(Printable(subject+strings.Join(clauses, ", ")), indent, indent, t.opts.width())...)
+	sentence := subject + strings.Join(clauses, ", ")
+	if lines == nil {
+		sentence += "; add -diff to that command to see the patch"
+	}
+	return append(lines, Wrap(Printable(sentence), indent, indent, t.opts.width())...)
 }
 
 // withPaths returns the diff of a fix, with the paths of its files in place of their base names.

@@ -11,13 +11,13 @@ import (
 	"github.com/deliverylint/deliverylint/internal/fix"
 )
 
-// This file lays out a plan: its test, places, requirements, example and check, and then the way to a fix.
+// This file lays out a plan. It begins with the repair, and with its fix or why there is none. The test, places,
+// requirements, example and check of a repair by hand follow.
 
-// addPlan adds the repair of the entry's finding with its plan, and its fix or why it has none.
+// addPlan adds the plan of the entry's finding.
 func (e *entry) addPlan() {
 	f := e.f
 	e.add("repair", repairByHand(f))
-	e.lines = append(e.lines, e.planLines(f, e.printed)...)
 	if fix := preferredFix(f); fix != nil {
 		label := "fix"
 		if fix.Applicability != deliverylint.ApplicabilitySafe {
@@ -29,15 +29,12 @@ func (e *entry) addPlan() {
 			e.lines = append(e.lines, Wrap(Printable(a), "    assumes that ", indent, e.opts.width())...)
 		}
 	} else if f.NoFix != nil {
-		reason := f.NoFix.Reason
-		if f.Plan != nil && len(f.Plan.Automatic) > 0 {
-			reason += `; the steps under "to enable a fix" change that`
-		}
-		e.add("no automatic fix", reason)
+		e.add("no automatic fix", f.NoFix.Reason)
 		if next := nextStep(f); next != "" {
 			e.add("next", next)
 		}
 	}
+	e.lines = append(e.lines, e.planLines(f, e.printed)...)
 }
 
 // nextStep returns the step that gets past the obstacle to a fix, or "" if the plan has it.
@@ -55,9 +52,13 @@ func (t textWriter) planLines(f *deliverylint.Finding, printed *printedAdvice) [
 		return nil
 	}
 	var lines []string
+	if len(f.Plan.Automatic) > 0 && len(f.Fixes) == 0 {
+		lines = append([]string{"  to enable a fix:"}, t.stepLines(t.opts.withSettingsFile(f.Plan.Automatic, f))...)
+	}
+	lines = append(lines, "  to repair it by hand:")
 	steps := f.Plan.Steps
 	if len(steps) > 1 && !steps[0].Pos.IsValid() && steps[1].Pos.IsValid() { // the test precedes the places
-		lines, steps = t.partLines(steps[0]), steps[1:]
+		lines, steps = append(lines, t.partLines(steps[0])...), steps[1:]
 	}
 	lines = append(lines, "    In this code:")
 	for _, step := range t.withoutRepeats(f, steps, printed) {
@@ -65,9 +66,6 @@ func (t textWriter) planLines(f *deliverylint.Finding, printed *printedAdvice) [
 	}
 	for _, caution := range f.Plan.Cautions {
 		lines = append(lines, Wrap(Printable(caution), "  caution: ", indent, t.opts.width())...)
-	}
-	if len(f.Plan.Automatic) > 0 && len(f.Fixes) == 0 {
-		lines = append(append(lines, "  or, to enable a fix:"), t.stepLines(t.opts.withSettingsFile(f.Plan.Automatic, f))...)
 	}
 	return lines
 }
@@ -120,11 +118,7 @@ func (t textWriter) withoutRepeats(f *deliverylint.Finding, steps []deliverylint
 	if printed == nil || first < 0 || first == last {
 		return steps
 	}
-	end := first + 1
-	for end < last && strings.Contains(steps[end].Text, "\n") { // the list of what is not checked belongs to the requirements
-		end++
-	}
-	places, requirements, example, check := steps[:first], steps[first:end], steps[end:last], steps[last:]
+	places, requirements, example, check := steps[:first], steps[first:first+1], steps[first+1:last], steps[last:]
 	latest := printed.latest
 	refer := func(subject string, to *deliverylint.Finding) []deliverylint.PlanStep {
 		if to == latest && f.Group.ID != "" && to.Group.ID == f.Group.ID {

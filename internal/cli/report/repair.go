@@ -47,20 +47,22 @@ func (e *entry) addRepair(group []deliverylint.Finding) {
 		e.lines = append(e.lines, "  repair: "+Printable(f.Advice))
 	case e.opts.Plans:
 		e.addPlan()
-		return
 	case preferredFix(f) != nil:
 		e.addFixCommand(group)
+		e.lines = append(e.lines, e.fixPreview...)
+		if f.FixSetting != nil {
+			e.addFixSetting(group, "to enable a fix without a migration")
+		}
 	case f.Rule == finding.DirectiveRule, f.Category == finding.RemovedCategory: // these have no plan
 		e.add("repair", repair(f))
 	default:
 		e.addRepairLine("(steps: " + e.command(e.arguments(group[:1]), "-plan") + ")")
 		if f.FixSetting != nil {
-			e.addFixSetting(group)
+			e.addFixSetting(group, "to enable a fix")
 		} else if f.FixHint != nil {
 			e.addFixHint(group)
 		}
 	}
-	e.lines = append(e.lines, e.fixPreview...)
 }
 
 // addFixCommand adds the repair with a -fix command, which names the findings of the group that have the
@@ -113,13 +115,13 @@ func neededIDs(list []deliverylint.Finding) (ids []string) {
 }
 
 // addFixSetting shows the setting that gives the first finding of the group a fix.
-func (e *entry) addFixSetting(group []deliverylint.Finding) {
+func (e *entry) addFixSetting(group []deliverylint.Finding, label string) {
 	setting := e.f.FixSetting
 	alike := slices.DeleteFunc(slices.Clone(group), func(f deliverylint.Finding) bool {
 		return f.FixSetting == nil || *f.FixSetting != *setting
 	})
 	command := e.command(e.arguments(alike), "-fix", "-unsafe-fixes")
-	e.add("to enable a fix", fmt.Sprintf("if %s, add this to %s:", setting.Condition, e.opts.Paths.Show(setting.File)))
+	e.add(label, fmt.Sprintf("if %s, add this to %s:", setting.Condition, e.opts.Paths.Show(setting.File)))
 	e.lines = append(e.lines, indent+Printable(setting.Text), indent+"then run: "+Printable(command))
 	e.addContinuation("caution: " + setting.Risk)
 }

@@ -36,6 +36,8 @@ type Options struct {
 	// Unknown lists the unknown sites by cause, and Sites lists all sites. Only the
 	// text and JSON formats support them.
 	Unknown, Sites bool
+	// AllUnknown makes the text format also list the unknown sites that the summary does not count.
+	AllUnknown bool
 	// OmitFindings leaves the findings out of the text format.
 	OmitFindings bool
 	// Compared reports whether the run compared two revisions.

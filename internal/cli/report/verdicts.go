@@ -56,6 +56,10 @@ func (t textWriter) writeSites(w io.Writer, sites []deliverylint.Site) {
 // writeUnknown prints the unknown sites of r by cause, with the advice that resolves them.
 func (t textWriter) writeUnknown(w io.Writer, r *deliverylint.Report) {
 	advice := func(s deliverylint.Site) string { return s.Reasons[0].Advice }
+	sites := withUncheckedSites(r)
+	if !t.opts.AllUnknown && r.Comparison == nil {
+		sites = countedSites(r)
+	}
 	// The label marks the sites that the summary does not count as not checked. A comparison counts them all.
 	label := func(s deliverylint.Site) string {
 		if s.Triage == deliverylint.TriageAssumed && r.Comparison == nil {
@@ -63,7 +67,7 @@ func (t textWriter) writeUnknown(w io.Writer, r *deliverylint.Report) {
 		}
 		return ""
 	}
-	for _, c := range unknownByCause(withUncheckedSites(r)) {
+	for _, c := range unknownByCause(sites) {
 		fmt.Fprintf(w, "unknown [%s]: %s\n", c.id, c.description)
 		slices.SortStableFunc(c.sites, func(a, b deliverylint.Site) int { return cmp.Compare(advice(a), advice(b)) })
 		for i, s := range c.sites {

@@ -18,6 +18,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
 	"github.com/deliverylint/deliverylint/internal/fix/facts"
+	"github.com/deliverylint/deliverylint/internal/know/heuristic"
 	"github.com/deliverylint/deliverylint/internal/result/category"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 	"github.com/deliverylint/deliverylint/internal/result/obligation"
@@ -45,6 +46,8 @@ func ownMeans(pkg *edit.Package, f *finding.Finding) (places []finding.PlanStep)
 	case pkg == nil:
 	case f.OrderedBy != "":
 		return []finding.PlanStep{{Pos: f.Pos, Text: "the message has " + f.OrderedBy + ", which may order the changes"}}
+	case f.Category == category.Unguarded && lacksOrder(pkg, f):
+		return []finding.PlanStep{{Pos: f.Pos, Text: "no version or event time was found in the message, so its sender must add one"}}
 	case f.Rule == rulename.PublishOutsideTx && !f.IsDatabaseJob:
 		for _, relay := range facts.OwnRelays(pkg) {
 			pos, isOwn := relay.PlaceFor(pkg)
@@ -78,16 +81,25 @@ func versionOf(pkg *edit.Package, f *finding.Finding) string {
 	return f.OrderedBy
 }
 
+// lacksOrder reports whether nothing can order the messages of f: they show no version, and its column holds no states.
+func lacksOrder(pkg *edit.Package, f *finding.Finding) bool {
+	if f.Overwrite == nil || f.Overwrite.HoldsStates() || slices.ContainsFunc(f.Overwrite.Copied, heuristic.VersionColumn.Matches) {
+		return false
+	}
+	write, err := facts.RowWriteOf(pkg, f)
+	return err == nil && len(write.Versions()) == 0 && write.CheckVersionIsSet("", nil) == nil
+}
+
 // Completed returns the whole plan of f, or nil if it has none. It needs the fingerprint and all
 // callers, which are known only when all findings are. The check runs on the given package patterns.
-func Completed(f *finding.Finding, patterns []string) *finding.Plan {
+// doc is the source of the page of the finding's rule.
+func Completed(f *finding.Finding, patterns []string, doc string) *finding.Plan {
 	if f.Plan == nil {
 		return nil
 	}
 	plan := *f.Plan
-	list := obligation.KindOf(f).Unchecked(obligation.FactsOf(f))
-	plan.Steps = slices.Concat([]finding.PlanStep{test(f, list)}, placesOf(f), routeOf(f), changesOf(f), plan.Steps,
-		[]finding.PlanStep{requirements(f), unchecked(list)}, plan.Example, []finding.PlanStep{check(f, patterns)})
+	plan.Steps = slices.Concat([]finding.PlanStep{test(f)}, placesOf(f), routeOf(f), changesOf(f), plan.Steps,
+		[]finding.PlanStep{requirements(f)}, withGeneralExample(plan.Example, f, doc), []finding.PlanStep{check(f, patterns)})
 	if len(f.ServiceCalls) > 0 || f.InHelper != nil && f.Cause.Line > 0 {
 		plan.Cautions = []string{"The fault is in shared code, so a change there affects each service or handler that uses it."}
 	}
@@ -114,7 +126,7 @@ func check(f *finding.Finding, patterns []string) finding.PlanStep {
 		}
 	}
 	return finding.PlanStep{
-		Text:    "Check it before you commit:",
+		Text:    "Check it before you commit (the check covers only a part of the list above):",
 		Command: new(f.Lint("-compare", "HEAD", "-require-repaired", finding.ID(f.Fingerprint)).On(patterns...)),
 	}
 }
@@ -162,22 +174,13 @@ func changesOf(f *finding.Finding) (places []finding.PlanStep) {
 
 // requirements returns the step that lists what a repair of f must achieve, one on each line.
 func requirements(f *finding.Finding) finding.PlanStep {
-	clauses := obligation.Required(f.Rule, f.Category)
-	if f.Check != nil && f.Check.IsOutsideDatabase() {
-		clauses = obligation.RequiredOutsideDatabase()
-	}
-	return finding.PlanStep{Text: "A repair must ensure that:\n- " + strings.Join(clauses, "\n- ")}
+	return finding.PlanStep{Text: "A repair must ensure that:\n- " + strings.Join(obligation.Required(f), "\n- ")}
 }
 
 // test returns the first step. Its command stands apart, so that it can be copied.
-func test(f *finding.Finding, list obligation.List) finding.PlanStep {
+func test(f *finding.Finding) finding.PlanStep {
 	if f.Test == "" {
-		return finding.PlanStep{Text: "test: " + list.Test}
+		return finding.PlanStep{Text: "test: " + obligation.KindOf(f).Unchecked(obligation.FactsOf(f)).Test}
 	}
 	return finding.PlanStep{Text: "test: " + obligation.UseLibrary + ":", Code: f.Test.Command()}
-}
-
-// unchecked returns the step that lists what the check of a repair will not cover.
-func unchecked(list obligation.List) finding.PlanStep {
-	return finding.PlanStep{Text: "The check below does not cover these points, so make sure yourself that:\n- " + strings.Join(list.Items, "\n- ")}
 }

@@ -51,6 +51,19 @@ func (p *Page) Brief(category string) string {
 	return string(printer().Text(&comment.Doc{Content: blocks}))
 }
 
+// Correction returns the paragraph and the code that show how to correct a category. If the category
+// has no code of its own, they are those of the rule's introduction.
+func (p *Page) Correction(category string) (advice, code string) {
+	for _, blocks := range [][]comment.Block{correction(p.category(category)), correction(p.section(""))} {
+		if len(blocks) == 2 {
+			advice = strings.TrimPrefix(plain(blocks[0].(*comment.Paragraph).Text), "Instead,")
+			advice = strings.TrimRight(strings.Join(strings.Fields(advice), " "), ".:") + "."
+			return phrase.UpperFirst(advice), strings.TrimSuffix(blocks[1].(*comment.Code).Text, "\n")
+		}
+	}
+	return "", ""
+}
+
 // Synopsis returns the first paragraph of the page, which says what the rule reports.
 func (p *Page) Synopsis() string {
 	narrow := printer()

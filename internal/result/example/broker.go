@@ -119,7 +119,7 @@ func ackFor(f *finding.Finding, s Service) []Part {
 		}
 	}
 	if title == "" {
-		return noneFits()
+		return nil
 	}
 	parts := []Part{{Text: "For example, " + title + ":", Code: excerpts()[name]}}
 	if f.AckStyle == finding.AckByAMQP {

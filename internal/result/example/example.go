@@ -4,6 +4,7 @@
 // broker half, for the client of its publish. Each half is an excerpt of a program in test/proof, which
 // the tests run against real servers. "make docs" copies the excerpts here. Readers follow an example even
 // where it does not fit, so a finding gets none if its store, client or cause is not that of a program.
+// Its plan then shows the general example of its rule.
 package example
 
 import (
@@ -18,6 +19,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/result/category"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
+	"github.com/deliverylint/deliverylint/internal/result/rulename"
 )
 
 // A Part is a sentence, and the code or command that it introduces.
@@ -63,15 +65,12 @@ const (
 	WiredOutbox
 )
 
-// noneFits is for a finding whose cause no program shows.
-func noneFits() []Part { return []Part{{Text: "No example fits the repair of this finding."}} }
-
-// For returns the example for f. If none fits, it says so, and names what else may help.
+// For returns the example for f. If none fits, it names what else may help, if anything.
 func For(f *finding.Finding, s Service) []Part {
 	switch f.Category {
 	case category.AutoAck, category.OnFailure, category.GivenUp:
 		if f.Remedy != "" { // the cause is an option or another step, which the example would not show
-			return noneFits()
+			return nil
 		}
 		return ackFor(f, s)
 	case category.BeforeEffect, category.OutOfOrder:
@@ -81,8 +80,11 @@ func For(f *finding.Finding, s Service) []Part {
 	if r == wiredOutbox {
 		return []Part{{Text: inWiredOutbox}}
 	}
+	if r == noRepair && s.Outbox == OutboxOfCalls && f.Rule == rulename.PublishOutsideTx && !f.IsDatabaseJob {
+		return []Part{{Text: inOutboxOfCalls}}
+	}
 	if r == noRepair || write.Store == "" {
-		return noneFits()
+		return nil
 	}
 	st := storeOf(write, s)
 	code, ok := st.excerpt(r)
@@ -92,7 +94,7 @@ func For(f *finding.Finding, s Service) []Part {
 	case r == newOutbox && s.Outbox == NoOutbox:
 		return withNewOutbox(st, brokerOf(f, s))
 	case r == newOutbox && !st.suitsOutboxFor(s.OutboxDriver):
-		return []Part{{Text: "No example fits, since the generated outbox is for the transactions of another client."}}
+		return []Part{{Text: "The generated outbox is for the transactions of another client, so this write cannot use it as it is."}}
 	case r == newOutbox:
 		return []Part{{Text: "For example, with " + st.title() + ", in the generated outbox:", Code: code}}
 	case r == relay && f.Category == category.LockEndsEarly:
@@ -136,19 +138,23 @@ func withNewOutbox(st store, b choice) []Part {
 }
 
 // inWiredOutbox names the functions that a repair needs in a service with a wired outbox.
-const inWiredOutbox = "No example fits a wired outbox. A wrapped client stores its message only if the context that is passed to outbox.Wrap... " +
+const inWiredOutbox = "The service has a wired outbox. A wrapped client stores its message only if the context that is passed to outbox.Wrap... " +
 	"carries the transaction of the change. That context comes from outbox.WithTx(ctx, tx), or from outbox.Do, " +
 	"which runs a function in one transaction with the statements that go through package dbtx."
 
-// withoutExample says that st has no program for r, and names the command or recipe that helps.
+// inOutboxOfCalls warns that the relay of a fix does not send a row that is stored by hand.
+const inOutboxOfCalls = "The service has the outbox of a fix, whose relay sends only the calls that relay.go lists. " +
+	"Store this event through an enqueue function of that file, or add one with its send, and do not call outbox.Enqueue directly."
+
+// withoutExample names the command or recipe that helps if st has no program for r. It returns nil if there is none.
 func withoutExample(r repair, st store, b choice, outbox Outbox) []Part {
-	text := "No example fits " + st.library + "."
+	text := "There is no example for " + st.library + "."
 	switch {
 	case st.driver == "", len(st.databases) == 1 && st.hasOnlyKnownDatabases():
 	case len(st.databases) == 0:
-		text = "No example fits, since the service's database is not known."
+		text = "The service's database is not known."
 	default:
-		text = "No example fits, since this write may go to " + st.databaseNames() + "."
+		text = "This write may go to " + st.databaseNames() + "."
 	}
 	canScaffold := st.suitsScaffold()
 	chooseDB := ""
@@ -160,11 +166,11 @@ func withoutExample(r repair, st store, b choice, outbox Outbox) []Part {
 	case r == newOutbox && canScaffold:
 		return []Part{{Text: text + " " + b.whyCustom(st) + "This generates an outbox" + chooseDB + ":", Scaffold: finding.Outbox, Flags: st.outboxFlags(b.broker)}}
 	case r == newOutbox && recipe != "":
-		text += " The recipe for " + recipe + " in deliverylint's docs/recipes.md is an outbox to copy."
+		return []Part{{Text: "The recipe for " + recipe + " in deliverylint's docs/recipes.md is an outbox to copy."}}
 	case (r == claim || r == uniqueKey) && canScaffold:
 		return []Part{{Text: text + " This generates an inbox" + chooseDB + ":", Scaffold: finding.Inbox, Flags: st.flags()}}
 	}
-	return []Part{{Text: text}}
+	return nil
 }
 
 //go:embed excerpts.txtar

@@ -10,7 +10,8 @@ import (
 	"github.com/deliverylint/deliverylint/internal/result/finding"
 )
 
-const none = "No example fits"
+// none stands for an example without any part.
+const none = "(none)"
 
 // service describes one that imports a package, and has the given databases.
 func service(path string, databases ...string) Service {
@@ -25,8 +26,12 @@ func service(path string, databases ...string) Service {
 
 // shown returns the example for f as one text.
 func shown(f finding.Finding, s Service) string {
+	parts := For(&f, s)
+	if len(parts) == 0 {
+		return none
+	}
 	var lines []string
-	for _, p := range For(&f, s) {
+	for _, p := range parts {
 		lines = append(lines, p.Text, p.Code, strings.Join(append([]string{string(p.Scaffold)}, p.Flags...), " "))
 	}
 	return strings.Join(lines, "\n")
@@ -86,25 +91,25 @@ func TestStoreHalf(t *testing.T) {
 		{claim, "pgx", "", "mysql postgres", "with pgx and PostgreSQL:"},
 		{claim, "mongo-driver", "go.mongodb.org/mongo-driver/mongo", "postgres", "mongo.SessionContext"},
 		{claim, "mongo-driver", "go.mongodb.org/mongo-driver/v2/mongo", "", "func(ctx context.Context)"},
-		{claim, "gorm", "github.com/jinzhu/gorm", "postgres", none + " GORM 1."},
-		{claim, "pgx", "github.com/jackc/pgx", "postgres", none + " pgx 3."},
-		{claim, "gocql", "", "postgres", none + " gocql."},
+		{claim, "gorm", "github.com/jinzhu/gorm", "postgres", none},
+		{claim, "pgx", "github.com/jackc/pgx", "postgres", none},
+		{claim, "gocql", "", "postgres", none},
 
 		// With several databases, only code that is the same for all of them fits.
 		{claim, "gorm", "", "postgres sqlite", "with GORM and PostgreSQL or SQLite:"},
-		{claim, "gorm", "", "mysql sqlite", none + ", since this write may go to MySQL or SQLite."},
+		{claim, "gorm", "", "mysql sqlite", "This write may go to MySQL or SQLite. This generates an inbox"},
 		{claim, "database/sql", "", "postgres sqlite", "if you add -db with your database:\n\ninbox -driver sql"},
-		{claim, "database/sql", "", "Oracle", none + ", since this write may go to Oracle.\n"},
-		{claim, "database/sql", "", "", none + ", since the service's database is not known."},
+		{claim, "database/sql", "", "Oracle", none},
+		{claim, "database/sql", "", "", "The service's database is not known. This generates an inbox"},
 		{guard, "gorm", "", "", "For example, with GORM, if"},
 
 		{outbox, "sqlx", "", "mysql", "outbox -db mysql -driver sqlx -broker custom"},
 		{outbox, "gorm", "", "sqlite", "relay, err := outbox.NewRelay(pool, pub)"},
 		{outbox, "gorm", "", "mysql postgres", "if you add -db with your database:\n\noutbox -driver gorm -broker custom"},
 		{outbox, "mongo-driver", "go.mongodb.org/mongo-driver/mongo", "", "outbox -db mongodb -driver mongo\n"},
-		{outbox, "bun", "", "postgres", none + " bun. This generates an outbox:\n\noutbox -db postgres -driver bun -broker custom"},
-		{outbox, "bun", "", "mysql", none + " bun.\n"},
-		{outbox, "ent", "", "postgres", none + " ent.\n"},
+		{outbox, "bun", "", "postgres", "There is no example for bun. This generates an outbox:\n\noutbox -db postgres -driver bun -broker custom"},
+		{outbox, "bun", "", "mysql", none},
+		{outbox, "ent", "", "postgres", none},
 		{outbox, "dynamodb", "", "", "The recipe for DynamoDB"},
 	} {
 		f := finding.Finding{Category: test.category, Chains: writes(test.library, test.pkg)}
@@ -147,7 +152,7 @@ func TestBrokerHalf(t *testing.T) {
 // TestExistingOutbox checks that no command would replace an outbox, or add a second one.
 func TestExistingOutbox(t *testing.T) {
 	for outbox, want := range map[Outbox]string{
-		OwnOutbox: "INSERT INTO outbox_events", GeneratedOutbox: "outbox.Enqueue", OutboxOfCalls: none, WiredOutbox: "outbox.WithTx",
+		OwnOutbox: "INSERT INTO outbox_events", GeneratedOutbox: "outbox.Enqueue", OutboxOfCalls: "do not call outbox.Enqueue", WiredOutbox: "outbox.WithTx",
 	} {
 		s := service("", "postgres")
 		s.Outbox, s.OutboxDriver = outbox, "pgx"
@@ -167,7 +172,7 @@ func TestOutboxFitsTransaction(t *testing.T) {
 		t.Errorf("a write through the embedded Tx of sqlx gets\n%s", got)
 	}
 	s.Outbox, s.OutboxDriver = GeneratedOutbox, "gorm"
-	if got := shown(f, s); !strings.Contains(got, none) {
+	if got := shown(f, s); !strings.Contains(got, "transactions of another client") {
 		t.Errorf("beside an outbox for GORM, it gets\n%s", got)
 	}
 }

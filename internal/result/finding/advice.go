@@ -11,10 +11,25 @@ import (
 
 const claimByStatus = "detect a duplicate with a conditional update or a unique key, in the transaction of the work, and skip the work then"
 
+const recordWithUnseenWork = "record the message and do its work in one transaction, and skip the work if the record was already there; " +
+	"work outside the database needs an idempotency key instead"
+
+// adviceForOutsideWork returns the advice for a duplicate check whose work cannot join a transaction.
+func (c *DuplicateCheck) adviceForOutsideWork() string {
+	const inOneTransaction = "record the message in one transaction with an outbox row for its work"
+	if c.MarksFirst {
+		return inOneTransaction + ", or record it only after the work, and give that work an idempotency key from the message"
+	}
+	return inOneTransaction + ", or give that work an idempotency key from the message"
+}
+
 // Advice says in a few words how to repair f.
 func (f *Finding) Advice() string {
-	if f.Check != nil && f.Check.IsOutsideDatabase() { // no transaction can cover the work
-		return cmp.Or(f.Remedy, "mark the message only after the work has succeeded, and make that work safe to repeat")
+	if f.Check != nil && f.Check.IsOutsideDatabase() {
+		return cmp.Or(f.Remedy, f.Check.adviceForOutsideWork())
+	}
+	if f.Check != nil && f.Check.UnseenEffect {
+		return cmp.Or(f.Remedy, recordWithUnseenWork)
 	}
 	if f.IsDatabaseJob {
 		return "insert the job in the transaction of the change"

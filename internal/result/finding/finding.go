@@ -82,7 +82,7 @@ type DuplicateCheck struct {
 	// StoredEffect reports whether the effect is a write to a database, and MarksFirst
 	// whether the record precedes it.
 	StoredEffect, MarksFirst bool
-	// UnseenEffect reports whether the effect is a call of a handler that was not followed.
+	// UnseenEffect reports whether the effect is a call whose code was not read, such as that of a function parameter.
 	UnseenEffect bool
 	// OnlyPublishes reports whether all the work after an early record is to publish.
 	OnlyPublishes bool

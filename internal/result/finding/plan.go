@@ -9,7 +9,7 @@ import (
 // A Plan tells a developer how to repair a finding by hand.
 type Plan struct {
 	Steps []PlanStep
-	// Example holds the steps that show correct code of another service, or say that none fits. A completed plan has them among its Steps.
+	// Example holds the steps that show correct code of another service, or name a command that helps. A completed plan has them among its Steps.
 	Example []PlanStep
 	// Cautions are sentences about what the steps could break in this code.
 	Cautions []string

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/deliverylint/deliverylint/internal/result/category"
+	"github.com/deliverylint/deliverylint/internal/result/finding"
 	"github.com/deliverylint/deliverylint/internal/result/rulename"
 )
 
@@ -14,7 +15,8 @@ const (
 	retriesEnd     = "a message that always fails is not retried without a delay or a limit"
 	repeatIsSafe   = "the work that a redelivery repeats is safe to repeat"
 	duplicateAcked = "a duplicate skips that work, and is acknowledged"
-	keyFromMessage = "a duplicate is recognized by something that is the same in each delivery, and differs between messages"
+	keyFromMessage = "a duplicate is recognized by a key that is always set, is the same in each delivery, and differs between messages"
+	keyIsDeployed  = "a migration adds each new table or unique key to the deployed databases"
 )
 
 var requiredByRule = map[string][]string{
@@ -23,11 +25,12 @@ var requiredByRule = map[string][]string{
 		"running code sends each such message after the commit, and tries again until the broker has confirmed it",
 		"consumers get the same messages as today, in the order that they need, and tolerate a duplicate",
 		"the other publishes to that topic move to the outbox too, since a direct one overtakes a stored message",
+		"a migration creates the outbox table in the deployed databases",
 	},
 	rulename.EarlyAck: {
 		"the message is acknowledged only after its work is stored",
-		"after a temporary failure, the message is tried again or kept",
-		repeatIsSafe,
+		"after a temporary failure, such as a timeout, the message is tried again or kept",
+		repeatIsSafe + ", and nothing that the first attempt stored makes the redelivery skip it",
 		retriesEnd,
 	},
 	rulename.MissingInbox: {
@@ -35,17 +38,21 @@ var requiredByRule = map[string][]string{
 		keyFromMessage,
 		"whatever records the message commits together with its work, or not at all",
 		"a redelivery still does the later work that the first delivery has not finished",
+		keyIsDeployed,
 	},
 	rulename.CheckThenAct: {
 		"the record of the message and its work commit together, or not at all",
 		"a unique key, a condition of the write or a lock admits only one of two simultaneous deliveries",
 		keyFromMessage,
 		duplicateAcked,
+		"work outside the database, such as a publish, is not lost after a failure, and is safe to repeat",
 		retriesEnd,
+		keyIsDeployed,
 	},
 	rulename.AssignState: slices.Concat(byRule[rulename.AssignState], []string{
-		"every legal change still passes, also from the other callers of the write",
-		"a rejected message is acknowledged, and its state is not announced",
+		"the sender always sets a version or time that is compared, and increases it with each change; whole seconds do not do that",
+		"every legal change still passes: for the existing rows, for a message that comes early, and from the other callers of the write",
+		"a rejected message is acknowledged, and its state is neither announced nor cached",
 	}),
 }
 
@@ -76,22 +83,35 @@ var requiredByCategory = map[string][]string{
 	category.Transient:          {"the message survives a restart of the broker"},
 }
 
-// Required returns what any repair of a finding must achieve, as lower-case clauses.
-func Required(rule, name string) []string {
-	if clauses, ok := requiredByCategory[name]; ok {
-		return clauses
-	}
-	if clauses, ok := requiredByRule[rule]; ok {
-		return clauses
-	}
-	return Of(rule)
+// requiredOfJob is for a job whose queue is in the database of the change.
+var requiredOfJob = []string{
+	"the change and its job commit together, or not at all",
+	"the job has the same kind, queue and arguments as before, including an ID that the write generates",
+	"the queue's tables are in the database of the transaction, and a worker serves that queue in production",
 }
 
-// RequiredOutsideDatabase replaces [Required] for a duplicate check whose work no transaction can cover.
-func RequiredOutsideDatabase() []string {
-	return []string{
-		"work that fails or is interrupted is done on a later delivery",
-		"a repeat of that work does no harm, as with an idempotency key that comes from the message",
-		retriesEnd,
+// requiredOutsideDatabase is for a duplicate check whose work no transaction can cover.
+var requiredOutsideDatabase = []string{
+	"work that fails or is interrupted is done later: by a redelivery, or from an outbox row that commits with the record of the message",
+	"a repeat of that work does no harm, as with an idempotency key that comes from the message",
+	keyFromMessage,
+	retriesEnd,
+}
+
+// Required returns what any repair of f must achieve, as lower-case clauses.
+func Required(f *finding.Finding) []string {
+	ofCategory, ofRule := requiredByCategory[f.Category], requiredByRule[f.Rule]
+	switch kind := KindOf(f); {
+	case f.Check != nil && f.Check.IsOutsideDatabase():
+		return requiredOutsideDatabase
+	case ofCategory != nil:
+		return ofCategory
+	case kind == Job:
+		return requiredOfJob
+	case kind == Outbox:
+		return append(slices.Clip(ofRule), FactsOf(f).brokerKeeps())
+	case ofRule != nil:
+		return ofRule
 	}
+	return Of(f.Rule)
 }
