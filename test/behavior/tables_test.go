@@ -163,8 +163,8 @@ func TestVersionWriters(t *testing.T) {
 	tool := linter(t)
 	for _, p := range []tableProgram{
 		{name: "other column", fix: unsafe, request: payment + `.Update("paid", true)`},
-		{name: "own column", fix: unsafe, handler: bySQL, request: payment + `.Update("version", gorm.Expr("version + 9"))`},
 
+		{name: "expression", handler: bySQL, request: payment + `.Update("version", gorm.Expr("version + 9"))`},
 		{name: "expression in a map", request: payment + `.UpdateColumns(map[string]any{"version": gorm.Expr("version + 1")})`},
 		{name: "upsert", request: `db.Clauses(clause.OnConflict{DoUpdates: clause.Assignments(map[string]any{"version": gorm.Expr("payments.version + 1")})}).Create(&Payment{ID: id})`},
 		{name: "saved field", request: load + "p.Version++\ndb.Save(&p)"},

@@ -28,6 +28,6 @@ tables:
   touched_offers: {version: changed_at}
   seeded_offers: {version: changed_at}
   listed_offers: {columns: {status: {transitions: {open: [lapsed]}}}}
-  counter_offers: {columns: {status: {final: [collected]}}}
+  counter_offers: {columns: {status: {transitions: {open: [collected]}}}}
 messages:
   example.org/testdata/assignstate/declared.Changed: {version: GetRevision, time: At}

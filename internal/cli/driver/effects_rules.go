@@ -69,7 +69,7 @@ func printSite(w io.Writer, v *view, r verdict.Result) {
 		text, advice := why.String(), why.Advice(r.Rule)
 		if why.Code == verdict.FaultElsewhere { // no argument makes this command judge a second package
 			text = "the publish has a fault outside this package, the only one that effects judges: " + why.Detail
-			advice = "run `" + v.opts.Flags().Line(hint.Lint.With("-unknown").On("./...")) + "`, which reports that fault or says why it does not"
+			advice = "run `" + v.opts.Flags().Line(hint.Lint.With("-unknown", "-full").On("./...")) + "`, which reports that fault or says why it does not"
 		}
 		if r.Verdict == verdict.Unsafe {
 			text = fmt.Sprintf("%s (%s/%s)", why.Detail, r.Rule, r.Category)

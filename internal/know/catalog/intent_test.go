@@ -53,6 +53,8 @@ func TestInvalidMessagesAndTables(t *testing.T) {
 		"topics: {t: {ordered: true, reason: <why>}}":           "reason is missing",
 		"topics: {t: {delivery: maybe, reason: r}}":             "best-effort",
 		"publishers: {a/Send: {reason: r}}":                     "import/path",
+		"assume: {a.com/b.F: {}}":                               "redeliveries or pools is missing",
+		"assume: {a.com/b.F: {pools: two}}":                     "shared",
 		"tables: {t: {}, T: {}}":                                "same table",
 		"tables: {t: {columns: {a_b: {}, AB: {}}}}":             "same column",
 		"tables: {t: {columns: {s: {final: [<state>]}}}}":       "expected a stored value",

@@ -41,3 +41,28 @@ func handle(body []byte) error {
 		}
 	}
 }
+
+// TestReactionAfterAck checks that a message which is acknowledged before its work is not said to come again.
+func TestReactionAfterAck(t *testing.T) {
+	for before, want := range map[string]string{
+		"d.Ack(false)":                        "[drop]",
+		"if d.Ack(false) != nil { continue }": "[drop]",
+		"confirm(d)":                          "[drop]",
+		"if len(d.Body) == 0 { d.Ack(false); continue }": "[redeliver]",
+	} {
+		p := enginetest.Build(t, `
+func confirm(d amqp.Delivery) { d.Ack(false) }
+func Consume() {
+	in, _ := ch.Consume("in", "", false, false, false, false, nil)
+	for d := range in {
+		`+before+`
+		if _, err := db.Exec("UPDATE seats SET taken = true WHERE id = $1", d.Body); err != nil { d.Nack(false, true) }
+	}
+}`).Result
+		f := p.IR.Funcs["p.Consume"]
+		h, _ := p.Handlers.HandlerFor(f.Symbol)
+		if got := fmt.Sprint(settlement.NewEvaluator(p.Program, p.Recovery).Reactions(f, h)); got != want {
+			t.Errorf("%s: got %s, want %s", before, got, want)
+		}
+	}
+}

@@ -3,6 +3,8 @@ package docgen
 import (
 	"strings"
 	"testing"
+
+	"github.com/deliverylint/deliverylint/analyzers"
 )
 
 const twoStories = "// Package demo finds things.\n//\n// # Categories\n//\n// first: it is lost. More of it.\n//\n//\tgo first()\n//\n" +
@@ -46,6 +48,21 @@ func TestBriefBorrowsExamples(t *testing.T) {
 	} {
 		if got := page.Brief(category); got != want {
 			t.Errorf("%s: got %q, want %q", category, got, want)
+		}
+	}
+}
+
+// TestEachCategoryHasCorrectedCode checks that a plan can always fall back on the page of its rule.
+func TestEachCategoryHasCorrectedCode(t *testing.T) {
+	for _, rule := range analyzers.All() {
+		page, err := Parse(rule.Doc)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for name := range rule.Tier {
+			if advice, code := page.Correction(name); advice == "" || code == "" {
+				t.Errorf("%s/%s: got advice %q and code %q", rule.Name, name, advice, code)
+			}
 		}
 	}
 }

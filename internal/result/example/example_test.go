@@ -8,6 +8,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/result/category"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
+	"github.com/deliverylint/deliverylint/internal/result/rulename"
 )
 
 // none stands for an example without any part.
@@ -157,7 +158,7 @@ func TestExistingOutbox(t *testing.T) {
 		s := service("", "postgres")
 		s.Outbox, s.OutboxDriver = outbox, "pgx"
 		for _, library := range []string{"pgx", "bun"} {
-			got := shown(finding.Finding{Category: category.AfterCommit, Announcement: finding.Announcement{Store: library}}, s)
+			got := shown(finding.Finding{Rule: rulename.PublishOutsideTx, Category: category.AfterCommit, Announcement: finding.Announcement{Store: library}}, s)
 			if strings.Contains(got, "-driver") || library == "pgx" && !strings.Contains(got, want) {
 				t.Errorf("outbox %d with %s: want %q and no command in\n%s", outbox, library, want, got)
 			}

@@ -82,8 +82,8 @@ type Config struct {
 	model    *repo.Model // set for the time of a run; see repository
 	// reverted holds the files of the Compare revision while that is analyzed.
 	reverted textfile.Overlay
-	// trialSettings holds the further lines of settings with which a promise is checked.
-	trialSettings []string
+	// proposed holds the further lines of settings with which a promise is checked.
+	proposed []string
 	// omitted is that of the current attempt; see panics.go.
 	omitted crash.Omissions
 }
@@ -167,7 +167,7 @@ func readSettings(cat *catalog.Catalog, cfg Config, dir string) (*settings.Setti
 			return nil, err
 		}
 	}
-	for _, line := range cfg.trialSettings {
+	for _, line := range cfg.proposed {
 		cat, _, err := s.Catalog.With("a proposed setting", []byte(line))
 		if err != nil {
 			return nil, err

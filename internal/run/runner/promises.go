@@ -28,17 +28,17 @@ func checkPromises(ctx context.Context, cfg Config, j job, list []finding.Findin
 			open = append(open, &list[i])
 		}
 	}
-	for round := 0; round < limit.PromiseTrials.Max() && len(open) > 0; round++ {
-		t := &trial{entries: map[settingKey]string{}}
-		open = slices.DeleteFunc(open, t.admit)
-		for f, reason := range t.run(ctx, cfg, j) {
+	for round := 0; round < limit.Rehearsals.Max() && len(open) > 0; round++ {
+		r := &rehearsal{entries: map[settingKey]string{}}
+		open = slices.DeleteFunc(open, r.admit)
+		for f, reason := range r.run(ctx, cfg, j) {
 			withdrawPromise(f, reason)
 		}
 	}
 }
 
-// A trial follows the routes of several findings at once.
-type trial struct {
+// A rehearsal follows the routes of several findings at once.
+type rehearsal struct {
 	findings []*finding.Finding
 	// entries holds the lines of settings that the routes add.
 	entries map[settingKey]string
@@ -49,13 +49,13 @@ type trial struct {
 // A settingKey locates an entry of the settings.
 type settingKey struct{ section, key string }
 
-// admit adds f to t and reports true, unless the route of f gives an entry of t another value.
-func (t *trial) admit(f *finding.Finding) bool {
+// admit adds f to r and reports true, unless the route of f gives an entry of r another value.
+func (r *rehearsal) admit(f *finding.Finding) bool {
 	conflicts := func(need finding.Prerequisite) bool {
 		if need.Fact == nil {
 			return false
 		}
-		line, isSet := t.entries[settingKey{need.Fact.Section, need.Fact.Key}]
+		line, isSet := r.entries[settingKey{need.Fact.Section, need.Fact.Key}]
 		return isSet && line != need.Settings
 	}
 	if slices.ContainsFunc(f.FixRoute.Needs, conflicts) {
@@ -63,18 +63,18 @@ func (t *trial) admit(f *finding.Finding) bool {
 	}
 	for _, need := range f.FixRoute.Needs {
 		if need.Fact == nil {
-			t.inboxDir = need.Dir
+			r.inboxDir = need.Dir
 		} else {
-			t.entries[settingKey{need.Fact.Section, need.Fact.Key}] = need.Settings
+			r.entries[settingKey{need.Fact.Section, need.Fact.Key}] = need.Settings
 		}
 	}
-	t.findings = append(t.findings, f)
+	r.findings = append(r.findings, f)
 	return true
 }
 
-// run returns the findings of t that get no fix, with the reason. It returns none if the trial itself fails.
-func (t *trial) run(ctx context.Context, cfg Config, j job) map[*finding.Finding]string {
-	cfg, err := t.configure(cfg, j)
+// run returns the findings of r that get no fix, with the reason. It returns none if the rehearsal itself fails.
+func (r *rehearsal) run(ctx context.Context, cfg Config, j job) map[*finding.Finding]string {
+	cfg, err := r.configure(cfg, j)
 	if err != nil {
 		return nil
 	}
@@ -84,7 +84,7 @@ func (t *trial) run(ctx context.Context, cfg Config, j job) map[*finding.Finding
 	}
 	broken := map[*finding.Finding]string{}
 	var wanted []string // the fingerprints of the findings to fix
-	for _, f := range t.findings {
+	for _, f := range r.findings {
 		switch i := slices.IndexFunc(res.Findings, func(g finding.Finding) bool { return isSameSite(f, &g) }); {
 		case i < 0: // the setting itself settles the finding
 		case len(res.Findings[i].Fixes) == 0:
@@ -98,8 +98,8 @@ func (t *trial) run(ctx context.Context, cfg Config, j job) map[*finding.Finding
 	if err != nil {
 		return broken
 	}
-	for _, f := range t.findings {
-		// A fix that only collides with another one of the trial can still be applied alone.
+	for _, f := range r.findings {
+		// A fix that only collides with another one of the rehearsal can still be applied alone.
 		if slices.ContainsFunc(plan.Dropped, func(d edit.Dropped) bool { return d.Why == unhelpful && isSameSite(f, &d.Finding) }) {
 			broken[f] = unhelpful
 		}
@@ -109,20 +109,20 @@ func (t *trial) run(ctx context.Context, cfg Config, j job) map[*finding.Finding
 
 func isSameSite(a, b *finding.Finding) bool { return a.Name() == b.Name() && a.Pos == b.Pos }
 
-// configure returns the configuration of a run of -fix on the module of j, after the steps of t.
-func (t *trial) configure(cfg Config, j job) (Config, error) {
+// configure returns the configuration of a run of -fix on the module of j, after the steps of r.
+func (r *rehearsal) configure(cfg Config, j job) (Config, error) {
 	out := Config{
 		Dir: ModuleRoot(j.dir), Patterns: []string{"./..."}, OneModule: true,
 		AnalyzeTests: cfg.AnalyzeTests, Tags: cfg.Tags, Tests: cfg.Tests, Env: cfg.Env, All: cfg.All, Overlay: map[string][]byte{},
 		Enable: cfg.Enable, Also: cfg.Also, Disable: cfg.Disable, Doubtful: cfg.Doubtful, MoreSettings: cfg.MoreSettings,
 		SettingsFile: cfg.SettingsPath(j.configDir()), Repairs: OnlyFixes, KeepSources: true,
-		trialSettings: slices.Sorted(maps.Values(t.entries)),
+		proposed: slices.Sorted(maps.Values(r.entries)),
 	}
 	maps.Copy(out.Overlay, cfg.Overlay)
-	if t.inboxDir == "" {
+	if r.inboxDir == "" {
 		return out, nil
 	}
-	inbox, err := scaffold.NewPlan(scaffold.Options{Spec: scaffold.Spec{Kind: string(finding.Inbox)}, Dir: t.inboxDir})
+	inbox, err := scaffold.NewPlan(scaffold.Options{Spec: scaffold.Spec{Kind: string(finding.Inbox)}, Dir: r.inboxDir})
 	if err != nil {
 		return out, err
 	}

@@ -53,7 +53,7 @@ type Trip struct {
 type Trips struct {
 	db   *sql.DB
 	orm  *gorm.DB
-	docs *mongo.Collection
+	docs *mongo.Database
 }
 
 func (s *Trips) wrongText(ctx context.Context, e Moved) error {
@@ -69,7 +69,12 @@ func (s *Trips) wrongGorm(ctx context.Context, e Moved) error {
 }
 
 func (s *Trips) wrongMongo(ctx context.Context, e Moved) error {
-	_, err := s.docs.UpdateOne(ctx, bson.M{"_id": e.ID}, bson.M{"$set": bson.M{"state": "started"}}) // want unguarded
+	_, err := s.docs.Collection("journeys").UpdateOne(ctx, bson.M{"_id": e.ID}, bson.M{"$set": bson.M{"state": "started"}}) // want unguarded
+	return err
+}
+
+func (s *Trips) complete(ctx context.Context, t *asynq.Task) error {
+	_, err := s.docs.Collection("journeys").UpdateOne(ctx, bson.M{"_id": string(t.Payload()), "state": "started"}, bson.M{"$set": bson.M{"state": "completed"}})
 	return err
 }
 
@@ -80,7 +85,7 @@ func (s *Trips) wrongNumber(ctx context.Context, e Moved) error {
 // wrongAnswered answers whether there was a document: a late message would be told of one that
 // is not there, so there is no fix.
 func (s *Trips) wrongAnswered(ctx context.Context, e Moved) (bool, error) {
-	res, err := s.docs.UpdateOne(ctx, bson.M{"_id": e.ID}, bson.M{"$set": bson.M{"state": "started"}}) // want unguarded
+	res, err := s.docs.Collection("journeys").UpdateOne(ctx, bson.M{"_id": e.ID}, bson.M{"$set": bson.M{"state": "started"}}) // want unguarded
 	if err != nil {
 		return false, err
 	}
@@ -101,5 +106,8 @@ func (s *Trips) handle(ctx context.Context, t *asynq.Task) error {
 	return err
 }
 
-// Work registers it.
-func Work(mux *asynq.ServeMux, s *Trips) { mux.HandleFunc("trip.moved", s.handle) }
+// Work registers the handlers.
+func Work(mux *asynq.ServeMux, s *Trips) {
+	mux.HandleFunc("trip.moved", s.handle)
+	mux.HandleFunc("trip.completed", s.complete)
+}

@@ -30,7 +30,7 @@ func (b *Builders) WithStruct(ctx context.Context, e BidChanged) {
 
 //deliverylint:handler
 func (b *Builders) WithFieldName(ctx context.Context, e BidChanged) {
-	b.orm.Model(&Bid{}).Where("id = ?", e.ID).Update("State", e.State) // want unguarded
+	b.orm.Model(&Bid{}).Where("id = ?", e.ID).Update("State", "started") // want unguarded
 }
 
 //deliverylint:handler
@@ -40,10 +40,10 @@ func (b *Builders) WithExpr(ctx context.Context, e BidChanged) {
 
 //deliverylint:handler
 func (b *Builders) WithIncrement(ctx context.Context, e BidChanged) {
-	b.docs.UpdateOne(ctx, bson.M{"_id": e.ID}, bson.M{"$set": bson.M{"state": e.State}, "$inc": bson.M{"n": 1}}) // want unguarded
+	b.docs.UpdateOne(ctx, bson.M{"_id": e.ID}, bson.M{"$set": bson.M{"state": "started"}, "$inc": bson.M{"n": 1}}) // want unguarded
 }
 
 //deliverylint:handler
 func (b *Builders) WithOptions(ctx context.Context, e BidChanged) {
-	b.docs.UpdateOne(ctx, bson.M{"_id": e.ID}, bson.M{"$set": bson.M{"state": e.State}}, nil) // want unguarded
+	b.docs.UpdateOne(ctx, bson.M{"_id": e.ID}, bson.M{"$set": bson.M{"state": "started"}}, nil) // want unguarded
 }
