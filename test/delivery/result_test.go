@@ -92,10 +92,16 @@ func auxiliaryCases() []testCase {
 	}
 }
 
-// TestRecordedFile checks the file in testdata/v1, which has the first version of the format and must not be regenerated.
+// TestRecordedFile checks the files in testdata/v1 and v2, which have those versions of the format and must not be regenerated.
 func TestRecordedFile(t *testing.T) {
 	_, variable := server(t)
-	stored, err := os.ReadFile("testdata/v1/recorded.json")
+	for _, version := range []string{"1", "2"} {
+		t.Run("v"+version, func(t *testing.T) { checkRecordedFile(t, version, variable) })
+	}
+}
+
+func checkRecordedFile(t *testing.T, version, variable string) {
+	stored, err := os.ReadFile("testdata/v" + version + "/recorded.json")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -108,8 +114,8 @@ func TestRecordedFile(t *testing.T) {
 		{"further write", "furtherWrite", text, "inbox has the extra row"},
 		{"other value", "otherValue", text, "accounts.cents is 8, but should be 7.*DELIVERYTEST_RECORD=1 go test -run"},
 		{"missing", "original", "", `not recorded yet.*"cents": 7.*DELIVERYTEST_RECORD=1`},
-		{"later version", "original", strings.Replace(text, `"version": 1,`, `"version": 3,`, 1), "Messages.json:1: the file has version 3"},
-		{"conflict", "original", strings.Replace(text, "\t\"written", "<<<<<<<\n\t\"written", 1), "Messages.json:3: invalid character"},
+		{"later version", "original", strings.Replace(text, `"version": `+version+",", `"version": 3,`, 1), "Messages.json:1: the file has version 3"},
+		{"conflict", "original", strings.Replace(text, "\t\"written", "<<<<<<<\n\t\"written", 1), "Messages.json:[34]: invalid character"},
 	} {
 		t.Run(c.label, func(t *testing.T) {
 			t.Parallel()

@@ -13,7 +13,8 @@ import (
 )
 
 // This file pins what users' tests store: the names in Accept, Ignore and DeadLetters, and the masks of recorded files.
-// Do not change a name or testdata/v1. The names of the other faults are those of the subtests that other cases select.
+// Do not change a name, testdata/v1 or testdata/v2. The patterns in StopAt are pinned by flow_test.go.
+// The names of the other faults are those of the subtests that other cases select.
 
 // accepting returns s with an acceptance of each name. A test fails if it needs another, or does not need one of these.
 func accepting(s service, names ...string) service {
@@ -86,12 +87,16 @@ var masked = testCase{name: "masked", test: func(t *testing.T) {
 		}).Messages(t, e)
 }}
 
-// TestRecordedMasks checks that a stored file still matches the service from which it was recorded.
+// TestRecordedMasks checks that the file of each version still matches the service from which it was recorded.
 func TestRecordedMasks(t *testing.T) {
 	_, variable := server(t)
-	dir := t.TempDir()
-	if err := os.CopyFS(filepath.Join(dir, "testdata/deliverytest"), os.DirFS("testdata/v1/masks")); err != nil {
-		t.Fatal(err)
+	for _, version := range []string{"v1", "v2"} {
+		t.Run(version, func(t *testing.T) {
+			dir := t.TempDir()
+			if err := os.CopyFS(filepath.Join(dir, "testdata/deliverytest"), os.DirFS("testdata/"+version+"/masks")); err != nil {
+				t.Fatal(err)
+			}
+			child{name: masked.name, only: "recorded", dir: dir, env: []string{variable}}.expect(t, "")
+		})
 	}
-	child{name: masked.name, only: "recorded", dir: dir, env: []string{variable}}.expect(t, "")
 }
