@@ -7,7 +7,7 @@
 //	if err := tx.Commit(); err != nil {
 //		return err
 //	}
-//	if _, err := o.js.Publish(ctx, "orders.paid", []byte(id), jetstream.WithMsgID(uuid.NewString())); err != nil {
+//	if _, err := o.js.Publish(ctx, "orders.paid", []byte(id)); err != nil {
 //		return err
 //	}
 //

@@ -20,7 +20,7 @@ func (n *NATS) Publish(ctx context.Context, e Event) error {
 	if err != nil {
 		return err
 	}
-	if _, err := n.js.Publish(ctx, e.Type, raw, jetstream.WithMsgID(e.ID)); err != nil {
+	if _, err := n.js.Publish(ctx, e.Type, raw); err != nil {
 		return fmt.Errorf("publish %s: %w", e.Type, err)
 	}
 	return nil

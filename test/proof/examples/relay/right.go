@@ -5,7 +5,7 @@ package relay
 import (
 	"context"
 
-	"github.com/nats-io/nats.go/jetstream"
+	"github.com/nats-io/nats.go"
 )
 
 func (o *Orders) sendNext(ctx context.Context) error {
@@ -23,8 +23,9 @@ func (o *Orders) sendNext(ctx context.Context) error {
 		return err
 	}
 	//example:begin outboxrelay:right
-	msgID := jetstream.WithMsgID("orders/outgoing_events/" + id)                // a stream drops any repeated ID, so name the service and table
-	if _, err := o.js.Publish(ctx, "orders.paid", payload, msgID); err != nil { // waits for the broker
+	header := nats.Header{"outbox-id": {"orders/" + id}} // lets consumers tell a copy
+	msg := &nats.Msg{Subject: "orders.paid", Data: payload, Header: header}
+	if _, err := o.js.PublishMsg(ctx, msg); err != nil { // waits for the broker
 		return err // the row stays for the next round
 	}
 	if _, err := tx.ExecContext(ctx, `DELETE FROM outgoing_events WHERE id = $1`, id); err != nil {

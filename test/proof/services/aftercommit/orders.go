@@ -5,7 +5,6 @@ import (
 	"context"
 	"database/sql"
 
-	"github.com/google/uuid"
 	"github.com/nats-io/nats.go/jetstream"
 )
 
@@ -36,7 +35,7 @@ func (o *Orders) Pay(ctx context.Context, id string) error {
 	if err := tx.Commit(); err != nil {
 		return err
 	}
-	if _, err := o.js.Publish(ctx, "orders.paid", []byte(id), jetstream.WithMsgID(uuid.NewString())); err != nil {
+	if _, err := o.js.Publish(ctx, "orders.paid", []byte(id)); err != nil {
 		return err
 	}
 	//example:end
