@@ -5,10 +5,13 @@ package recipes_test
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net"
 	"os"
 	"os/exec"
 	"reflect"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -34,6 +37,38 @@ type service struct {
 	insert func(id string, m message) error
 	count  func() int
 	drain  func(context.Context, func(context.Context, message) error) error
+	// destination is the recipe's variable, and age makes version 1 of a key an hour old.
+	destination *string
+	age         func(key string)
+}
+
+// testPrograms acts as two programs that share the outbox, and publish to different places.
+func (s service) testPrograms(t *testing.T) {
+	defer func() { *s.destination = "" }()
+	drainAs := func(destination string, want ...string) error {
+		t.Helper()
+		*s.destination = destination
+		var sent []string
+		err := s.drain(t.Context(), func(_ context.Context, m message) error {
+			sent = append(sent, fmt.Sprint(m.Key, m.Version))
+			return nil
+		})
+		if slices.Sort(sent); !slices.Equal(sent, want) {
+			t.Errorf("the program %q has sent %v, want %v", destination, sent, want)
+		}
+		return err
+	}
+	// The test has drained before, so its messages are its own by default.
+	must(t, s.insert("8", message{Key: "g", Version: 1}))
+	*s.destination = "billing"
+	must(t, errors.Join(s.insert("9", message{Key: "g", Version: 2}), s.insert("10", message{Key: "h", Version: 1})))
+	must(t, drainAs("billing", "h1"))
+	s.age("g")
+	if err := drainAs("billing"); err == nil || !strings.Contains(err.Error(), "recipes.test") {
+		t.Errorf("got %v, want an error that names the program whose message waits", err)
+	}
+	must(t, drainAs("", "d1", "f1", "g1"))
+	must(t, drainAs("billing", "g2"))
 }
 
 func (s service) test(t *testing.T) {
@@ -97,6 +132,7 @@ func (s service) test(t *testing.T) {
 	if want := []message{event("e", 0)}; !reflect.DeepEqual(sent, want) {
 		t.Errorf("sent %v beside stalled keys, want %v", sent, want)
 	}
+	s.testPrograms(t)
 }
 
 func TestMongoDB(t *testing.T) {
@@ -130,7 +166,16 @@ func TestMongoDB(t *testing.T) {
 			must(t, err)
 			return int(n)
 		},
-		drain: outbox.Drain,
+		drain:       outbox.Drain,
+		destination: &mongooutbox.Destination,
+		age: func(key string) {
+			messages := db.Collection("outbox", options.Collection().SetWriteConcern(writeconcern.Majority()))
+			var document bson.M
+			must(t, messages.FindOneAndDelete(ctx, bson.M{"key": key, "version": 1}).Decode(&document))
+			document["_id"] = bson.NewObjectIDFromTimestamp(time.Now().Add(-time.Hour))
+			_, err := messages.InsertOne(ctx, document)
+			must(t, err)
+		},
 	}.test(t)
 	sendsStoredDocuments(t, client.Database("upgraded"))
 	sendsOnlyOwnDocuments(t, client.Database("shared"))
@@ -227,6 +272,15 @@ func TestDynamoDB(t *testing.T) {
 		},
 		drain: func(ctx context.Context, publish func(context.Context, message) error) error {
 			return outbox.Drain(ctx, func(ctx context.Context, m dynamooutbox.Message) error { return publish(ctx, message(m)) })
+		},
+		destination: &dynamooutbox.Destination,
+		age: func(key string) {
+			_, err := client.UpdateItem(ctx, &dynamodb.UpdateItemInput{
+				TableName: &outbox.Table, UpdateExpression: aws.String("SET StoredAt = :then"),
+				Key:                       map[string]types.AttributeValue{"Key": &types.AttributeValueMemberS{Value: key}, "Version": &types.AttributeValueMemberN{Value: "1"}},
+				ExpressionAttributeValues: map[string]types.AttributeValue{":then": &types.AttributeValueMemberS{Value: time.Now().Add(-time.Hour).Format(time.RFC3339)}},
+			})
+			must(t, err)
 		},
 	}.test(t)
 }

@@ -6,6 +6,10 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"runtime/debug"
 	"slices"
 	"sync/atomic"
 	"time"
@@ -22,6 +26,33 @@ import (
 // the collection. A program may set it before it uses this package, or to "" if it sends for all services.
 // Waiting messages keep their owner, so let them drain before you change it.
 var Owner = "example.com/shop/mongooutbox"
+
+// Destination names where this program's messages go, and Drain skips those with another. If it is empty,
+// each program that has called Drain is its own. So set it, before you use this package, in programs that
+// should send each other's messages.
+var Destination string
+
+// hasDrained is set once this process has called Drain.
+var hasDrained atomic.Bool
+
+// destination returns that of the messages which this process stores, or "" if any program may send them.
+func destination() string {
+	if Destination != "" || !hasDrained.Load() {
+		return Destination
+	}
+	if info, ok := debug.ReadBuildInfo(); ok && info.Path != "" && info.Path != "command-line-arguments" {
+		return info.Path
+	}
+	return filepath.Base(os.Args[0]) // it was built from a list of files
+}
+
+// checkClaimed returns an error if a message for another destination has waited for over a minute.
+func checkClaimed(theirs string, storedAt time.Time) error {
+	if time.Since(storedAt) < time.Minute {
+		return nil
+	}
+	return fmt.Errorf("outbox: messages wait for the destination %q: start that program, or change their destination to %q", theirs, destination())
+}
 
 // A Message is an event about one entity. Key and Version identify it.
 type Message struct {
@@ -87,9 +118,10 @@ func (o *Outbox) Commit(ctx context.Context, change func(context.Context) (Messa
 // Add stores a further message of a change. ctx must be that of its transaction.
 func (o *Outbox) Add(ctx context.Context, m Message) error {
 	_, err := o.messages.InsertOne(ctx, struct {
-		Message `bson:",inline"`
-		Owner   string `bson:"owner"`
-	}{m, Owner})
+		Message     `bson:",inline"`
+		Owner       string `bson:"owner"`
+		Destination string `bson:"destination,omitempty"`
+	}{m, Owner, destination()})
 	return err
 }
 
@@ -97,7 +129,9 @@ func (o *Outbox) Add(ctx context.Context, m Message) error {
 // the later ones with its key. publish must wait for the broker's confirmation, and return
 // when its context ends. If ctx ends first, the next call starts at the following key.
 func (o *Outbox) Drain(ctx context.Context, publish func(context.Context, Message) error) error {
+	hasDrained.Store(true)
 	resumeAt, _ := o.resumeAt.Swap("").(string)
+	ours := destination()
 	var failure error
 	blocked := map[string]bool{}
 	for _, firstKey := range slices.Compact([]string{resumeAt, ""}) {
@@ -110,7 +144,8 @@ func (o *Outbox) Drain(ctx context.Context, publish func(context.Context, Messag
 			var m Message
 			var stored struct {
 				ID           bson.RawValue `bson:"_id"`
-				Owner        string        `bson:"owner"` // a message that names none is anyone's
+				Owner        string        `bson:"owner"`       // a message that names none is anyone's
+				Destination  string        `bson:"destination"` // likewise
 				Key, Version any           // nil where the client has omitted an empty field
 			}
 			if err := errors.Join(cursor.Decode(&m), cursor.Decode(&stored)); err != nil {
@@ -118,6 +153,12 @@ func (o *Outbox) Drain(ctx context.Context, publish func(context.Context, Messag
 			}
 			isForeign := stored.Owner != Owner && stored.Owner != "" && Owner != ""
 			if isForeign || m.Key < firstKey || blocked[m.Key] {
+				continue
+			}
+			if stored.Destination != ours && stored.Destination != "" && Owner != "" {
+				id, _ := stored.ID.ObjectIDOK()
+				blocked[m.Key] = true // the other program may send to the same broker
+				failure = cmp.Or(failure, checkClaimed(stored.Destination, id.Timestamp()))
 				continue
 			}
 			attempt, cancel := context.WithTimeout(ctx, cmp.Or(o.Timeout, 10*time.Second))
