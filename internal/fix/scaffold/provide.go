@@ -117,7 +117,7 @@ func (b *batch) addPackage(o Options, sources []string) error {
 		b.leave("Alert on the Age and Parked of the outbox's Relay.Stats, because callers no longer see the broker's errors.")
 	}
 	if o.Kind == "inbox" {
-		b.leave("Run inbox.PruneEvery with a window longer than the broker's retention, or the table grows.")
+		b.leave("Run inbox.PruneEvery beside the handlers, with a window longer than the broker's retention, or the table grows.")
 	}
 	return nil
 }
