@@ -16,7 +16,7 @@ import (
 
 // generateCore writes the package that a fix would write, and the helpers of the generated tests.
 func generateCore(t *testing.T, pkg, db, driver string) {
-	spec := generator.Spec{Kind: "outbox", Package: "outbox", DB: db, Driver: driver, Broker: "custom"}
+	spec := generator.Spec{Kind: "outbox", Package: "outbox", DB: db, Driver: driver, Broker: "custom", Routes: "outbox-call:example/com/written/"}
 	for _, spec.Core = range []bool{true, false} {
 		files, err := generator.Render(spec)
 		must(t, err)
@@ -142,7 +142,7 @@ func TestLargestFix(t *testing.T) {
 	cmd := exec.Command(build(t), "-fix", "-unsafe-fixes", "-diff", "./...")
 	cmd.Dir = dir
 	out, _ := cmd.CombinedOutput() // a diff has the exit code 1
-	if added := strings.Count(string(out), "\n+") - strings.Count(string(out), "\n+++"); added < 200 || added > 590 {
+	if added := strings.Count(string(out), "\n+") - strings.Count(string(out), "\n+++"); added < 200 || added > 600 {
 		t.Errorf("the fix adds %d lines:\n%s", added, out)
 	}
 }

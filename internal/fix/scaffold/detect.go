@@ -139,7 +139,7 @@ func (p *Plan) keepPrevious() {
 	switch queries := p.previous + readText(filepath.Join(p.target.Dir, "store.go")); {
 	case strings.Contains(queries, "UTC_TIMESTAMP"):
 		db = "mysql"
-	case strings.Contains(queries, "now() - $1"):
+	case strings.Contains(queries, "now() - $"):
 		db = "postgres"
 	}
 	imported := driverSignature.match(importsOf(strings.ReplaceAll(p.previous, pgx4, pgx5)))

@@ -93,7 +93,7 @@ func NewPlan(o Options) (*Plan, error) {
 		return nil, err
 	}
 	p.chooseTable()
-	p.spec.Owner = p.target.owner()
+	p.spec.Owner, p.spec.Routes = p.target.owner(), p.target.routes()
 	p.tests = o.Tests || readText(filepath.Join(o.Dir, "db_test.go")) != ""
 	p.uses = slices.Concat(o.Uses, p.module.selected)
 	p.spec.Core = o.Core || o.Force && p.mayStayCore()
@@ -233,7 +233,7 @@ func (p *Plan) usage(flags hint.Flags) []string {
 	}
 	s := p.spec
 	if s.Kind == "inbox" {
-		return []string{"Make each handler claim its message, with Once or Do: " + command, "Start PruneEvery in main, with a window longer than the broker's retention."}
+		return []string{"Make each handler claim its message, with Once or Do: " + command, "Start PruneEvery in main, with the names of your consumers and a window longer than the broker's retention."}
 	}
 	if s.Core {
 		return []string{

@@ -68,8 +68,8 @@ func fileNames(s Spec) []string {
 	names := []string{s.Kind + ".up.sql", s.Kind + ".down.sql", s.Kind + ".go", s.Kind + "_test.go", "db_test.go"}
 	if s.Kind == "outbox" {
 		publisher, test := publisherFiles(s.Broker)
-		names = append(names, "relay.go", "sweep.go", "lanes.go", "policy.go", "store.go", "parked.go",
-			"relay_test.go", "failure_test.go", publisher, test)
+		names = append(names, "relay.go", "sweep.go", "lanes.go", "policy.go", "store.go", "parked.go", "ownership.go",
+			"relay_test.go", "failure_test.go", "ownership_test.go", publisher, test)
 		if s.isOrdered {
 			names = append(names, orderedFile)
 		}
@@ -171,6 +171,23 @@ func (v view) Millis(n int) string {
 		"postgres": v.Param(n) + "::bigint * interval '1 millisecond'", "mysql": "INTERVAL (? * 1000) MICROSECOND", "sqlite": "?",
 	}[v.DB]
 }
+
+// Find is the SQL for the position of part in text, or 0. It tells upper from lower case, whatever the collation.
+func (v view) Find(text, part string) string {
+	switch {
+	case v.Postgres():
+		return "strpos(" + text + ", " + part + ")"
+	case v.MySQL():
+		return "instr(CONVERT(" + text + " USING utf8mb4) COLLATE utf8mb4_bin, CONVERT(" + part + " USING utf8mb4))"
+	}
+	return "instr(" + text + ", " + part + ")"
+}
+
+// StartsWith is the SQL condition that text starts with prefix.
+func (v view) StartsWith(text, prefix string) string { return "(" + v.Find(text, prefix) + " = 1)" }
+
+// RoutePath is the SQL for the type of a row in the form of [Spec.Routes], whichever release has stored it.
+func (v view) RoutePath() string { return "replace(replace(type, '://', ':'), '.', '/')" }
 
 // NotParked is the SQL condition that a row is not parked. The template of selectPage explains its form.
 func (v view) NotParked() string {

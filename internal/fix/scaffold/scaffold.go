@@ -21,6 +21,9 @@ type Spec struct {
 	DBTX string
 	// Owner marks the rows of an outbox, so that the relays of other services skip them.
 	Owner string
+	// Routes starts the type of each row that a fix in the module stores, with slashes for its dots:
+	// "outbox-call:example/com/shop/" covers the packages example.com/shop and example.com/shop/orders.
+	Routes string
 	// Core limits an outbox to what a fix needs.
 	Core bool
 

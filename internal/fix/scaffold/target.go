@@ -209,16 +209,27 @@ func (t Target) checkNeighbours() error {
 	return nil
 }
 
-// generatedOwner matches the declaration in which an outbox names the owner of its rows.
-var generatedOwner = regexp.MustCompile(`(?m)^var Owner = ("(?:[^"\\]|\\.)*")`)
+// These match the declarations in which an outbox names the rows that are its own.
+var (
+	generatedOwner  = regexp.MustCompile(`(?m)^var Owner = ("(?:[^"\\]|\\.)*")`)
+	generatedRoutes = regexp.MustCompile(`(?m)^const moduleRoutes = ("[^"]*")`)
+)
 
-// owner returns the owner of the rows of an outbox in t. An existing package keeps its own, also after
-// it has moved, or its waiting rows would lose their relay.
-func (t Target) owner() string {
-	if declared := generatedOwner.FindStringSubmatch(readText(filepath.Join(t.Dir, "outbox.go"))); declared != nil {
+// owner returns the owner of the rows of an outbox in t.
+func (t Target) owner() string { return t.kept(generatedOwner, t.ImportPath) }
+
+// routes returns [Spec.Routes] for an outbox in t.
+func (t Target) routes() string {
+	return t.kept(generatedRoutes, "outbox-call:"+strings.ReplaceAll(t.modFile.Module.Mod.Path, ".", "/")+"/")
+}
+
+// kept returns the string that an existing package has in the given declaration, or else initial.
+// A package keeps such a name also after it has moved, or its waiting rows would lose their relay.
+func (t Target) kept(declaration *regexp.Regexp, initial string) string {
+	if declared := declaration.FindStringSubmatch(readText(filepath.Join(t.Dir, "outbox.go"))); declared != nil {
 		if name, err := strconv.Unquote(declared[1]); err == nil {
 			return name
 		}
 	}
-	return t.ImportPath
+	return initial
 }

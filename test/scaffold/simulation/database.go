@@ -115,7 +115,9 @@ func (c *conn) QueryContext(_ context.Context, query string, args []driver.Named
 	case c.relay.InOrder:
 		out = c.selectInOrder(query, args)
 	case has("max(position)"):
-		out = c.page(number(args[0]), number(args[1]))
+		out = c.page(number(args[4]), number(args[5])) // they follow those of isOwn
+	case has("min(headers)"): // no row is for another destination
+		out = result{{int64(0), ""}}
 	case has("earlier_bytes"):
 		out = messages(c.listed(args[2]))
 	case has("FOR UPDATE SKIP LOCKED"):
@@ -144,7 +146,7 @@ func messages(rows []*row) (out result) {
 	return out
 }
 
-// page returns the result of selectPage. Each row has a key, and no owner.
+// page returns the result of selectPage. Each row has a key, and is the relay's own.
 func (w *world) page(after, limit int64) (out result) {
 	now, end := w.now(), int64(len(w.rows))
 	for end > 0 && w.rows[end-1].committed > now {
@@ -158,7 +160,7 @@ func (w *world) page(after, limit int64) (out result) {
 		if r.retryAt != 0 {
 			overdue = (now - r.retryAt - time.Millisecond + 1).Milliseconds() // never rounded up
 		}
-		out = append(out, []driver.Value{r.position, r.sequence, "key", "a topic", r.attempts, r.refusals, r.parked, overdue, end, "", "a type"})
+		out = append(out, []driver.Value{r.position, r.sequence, "key", "a topic", r.attempts, r.refusals, r.parked, overdue, end, "", true})
 	}
 	return out
 }
