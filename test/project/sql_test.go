@@ -15,7 +15,7 @@ var (
 	indexedColumn = regexp.MustCompile(`([a-z_]+)[ ,)]`)
 )
 
-// TestDocumentedSQL checks that the SQL samples read, update or index columns of the outbox, version 2.
+// TestDocumentedSQL checks that the SQL samples read, update, delete by or index columns of the outbox, version 2.
 func TestDocumentedSQL(t *testing.T) {
 	schema, err := os.ReadFile("test/compat/testdata/v2/wired/migrations/0002_create_outbox.up.sql")
 	if err != nil {
@@ -39,7 +39,7 @@ func TestDocumentedSQL(t *testing.T) {
 				continue
 			}
 			for _, s := range sqltext.Parse(sqltext.Text(rest)) {
-				if s.Table != "outbox" || (s.Verb != sqltext.VerbSelect && s.Verb != sqltext.VerbUpdate) {
+				if s.Table != "outbox" || (s.Verb != sqltext.VerbSelect && s.Verb != sqltext.VerbUpdate && s.Verb != sqltext.VerbDelete) {
 					t.Errorf("%s: unexpected statement in\n%s", name, m[1])
 				}
 				for _, c := range slices.Concat(s.Set, s.Compared) {
