@@ -23,6 +23,10 @@ import (
 //	for _, r := range rows { if send(r) == nil { sent = append(sent, r.ID) } }
 //	mark(sent) // never for the row that failed
 //
+// A retry may repeat a call that has returned no error, as after a negative confirmation. A round that
+// keeps an error for the next is therefore no success (keepsError). Without that sign, a path that ends
+// the loop because the later call has succeeded is in doubt (mayEndRetry).
+//
 // Any loop is unrolled while constants decide its test, and otherwise runs to a fixpoint.
 
 // A loop identifies a loop by its head and the call of its function.
@@ -42,7 +46,11 @@ func (fn *function) loopLevel(index int) int {
 func (a *activation) crossLoops(s *state, from, to int) bool {
 	f, level := s.frame, a.loopLevel(to)
 	clear(f.turns[level+1:])
+	s.erred = s.erred || a.run.isBaseline() && !s.isAtOtherItem() && a.keepsError(s, from, to)
 	if s.batch.site == a.site && !cfg.InLoop(a.Func, to, s.batch.head) {
+		if !a.run.isBaseline() && a.mayEndRetry(s, from) {
+			s.doubt(&a.instrs[s.frame.route])
+		}
 		s.batch = loop{}
 	}
 	if !cfg.InLoop(a.Func, from, to) {
@@ -79,6 +87,45 @@ func (a *activation) crossLoops(s *state, from, to int) bool {
 		f.turns[level] = last
 	}
 	return true
+}
+
+// keepsError reports whether an edge in a loop around the subject gives a variable an error that this round has made or named:
+//
+//	if !confirmed { last = errors.New("refused"); continue }
+func (a *activation) keepsError(s *state, from, to int) bool {
+	head := cfg.InnermostLoop(a.Func, to)
+	if head < 0 || !a.isAroundSubject(s, head) || a.instrs[a.blocks[to].start].Op != code.Phi {
+		return false
+	}
+	for i, operand := range a.phiOperands(from, to) {
+		isNew := operand < a.size && a.instrs[operand].Op != code.Phi && cfg.InLoop(a.Func, a.blockAt(operand), head)
+		if isNew && a.instrs[a.blocks[to].start+i].Class() == code.Error && a.get(s, operand).isSet() == yes {
+			return true
+		}
+	}
+	return false
+}
+
+// mayEndRetry reports whether a block leaves the loop of s.batch as a retry does once an attempt has succeeded.
+// That is in the middle of the round, or anywhere if the loop tests a flag, which its last round may have set:
+//
+//	for range 3 { if resp, err := client.Do(req); err == nil && resp.StatusCode == 200 { return nil } }
+//	for i := 0; i < 3 && !sent; i++ { ... }
+func (a *activation) mayEndRetry(s *state, from int) bool {
+	head := s.batch.head
+	if a.receivesIn(head) {
+		return false
+	}
+	isFlag := func(at int) bool {
+		in := &a.instrs[at]
+		return in.Op == code.Phi && a.blockAt(at) == head && in.Class() == code.Bool
+	}
+	for index := range a.blocks {
+		if a.leavesLoopBy(index, isFlag) {
+			return true
+		}
+	}
+	return a.countedLoop(from) == 0 && cfg.GraphOf(a.Func).Dominates(a.blockAt(s.frame.route), from)
 }
 
 // retestsCounter reports whether a block tests the counter of a retry after another block has done so.

@@ -41,7 +41,7 @@ type phase struct {
 	// batch is the loop that has moved on to another item, and items counts how often.
 	batch loop
 	items uint8
-	// These are set only in the baseline: a function has returned an error, and the watcher is done.
+	// These are set only in the baseline: a function has returned an error or a loop has kept one, and the watcher is done.
 	erred, stopped bool
 }
 
