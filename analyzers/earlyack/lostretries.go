@@ -18,6 +18,7 @@ import (
 
 // This file finds the handlers that leave a failed message to a redelivery that cannot happen.
 // The walk accepts both ways of asking for one: a negative acknowledgement, and none at all.
+// Nor does it see a result that rejects the message.
 
 // A lostRetry describes a request for a redelivery that has no effect.
 type lostRetry struct {
@@ -64,6 +65,9 @@ func (c *checker) reportLostRetries() {
 				retry.category = givenUp
 			}
 			report(f, f, retry)
+		case h.Broker == catalog.AMQPBroker && h.Ack == ir.AckReturn && f.ErrResult < 0 && f.Any(returnsDiscard) && c.p.Store.LosesRejected():
+			const cause = "the handler's result rejects the delivery, although no queue has a dead letter exchange"
+			report(f, f, lostRetry{asks: c.alwaysDiscards, cause: cause, category: givenUp})
 		case !c.p.Summary.Reach(f.Symbol).Has(ir.Receives):
 		case consumer != nil:
 			report(f, f, lostRetry{asks: c.asksForRequeue, cause: consumer.Cause + ", even after a Nak", remedy: consumer.Remedy})
@@ -88,6 +92,21 @@ func (c *checker) losesFailed(f *ir.Func, h handlers.Handler) bool {
 func (c *checker) failsDelivery(call ir.Call) bool {
 	return c.p.Outcomes.PropagatesOutage(call.Func, call.Node) || c.p.Outcomes.FailureOf(call.Func, call.Node).Causes(rejects)
 }
+
+// alwaysDiscards reports whether the handler answers each failure of the call with a result that rejects
+// the message, and does no other work that may keep it:
+//
+//	if err := save(d); err != nil { return rabbitmq.NackDiscard }
+func (c *checker) alwaysDiscards(call ir.Call) bool {
+	mayKeep := func(n *ir.Node) bool {
+		return n.Kind == ir.NodeReturn && !returnsDiscard(n) || n != call.Node && c.messages.DoesWork(ir.Call{Func: call.Func, Node: n})
+	}
+	after := c.p.Outcomes.FailureOf(call.Func, call.Node)
+	return after.LeadsTo(returnsDiscard) && !after.MayLeadTo(mayKeep)
+}
+
+// returnsDiscard reports whether n returns a result that rejects the message, such as NackDiscard.
+func returnsDiscard(n *ir.Node) bool { return n.FinalError() == catalog.Nack }
 
 func (c *checker) asksForRequeue(call ir.Call) bool {
 	return c.p.Outcomes.FailureOf(call.Func, call.Node).LeadsTo(func(n *ir.Node) bool {

@@ -44,7 +44,7 @@ func TestLibraries(t *testing.T) {
 			paths = append(paths, path)
 		}
 	}
-	s.pkgs, err = loadTypes(paths)
+	s.pkgs, err = loadTypes(".", paths)
 	if err != nil {
 		t.Error(err)
 	}
@@ -131,10 +131,25 @@ func (s *suite) checkFinalErrors(c *catalog.Catalog) {
 	}
 }
 
+// onlyInOlder returns the symbols that the current release of their library lacks, each with a module that requires an older one.
+func onlyInOlder() map[string]string {
+	return map[string]string{
+		"github.com/wagslane/go-rabbitmq.Consumer.StartConsuming": "testdata/older/rabbitmq0.10",
+		"github.com/wagslane/go-rabbitmq.NewConsumer@old":         "testdata/older/rabbitmq0.12",
+	}
+}
+
 // check runs one check on a package, and tells once of one that is missing.
 func (s *suite) check(path, source string, check func(*types.Package) error, what string) {
 	s.used[path] = true
 	pkg := s.pkgs[path]
+	if module := onlyInOlder()[what]; module != "" {
+		older, err := loadTypes(module, []string{path})
+		if err != nil {
+			s.Error(err)
+		}
+		pkg = older[path]
+	}
 	if pkg == nil {
 		if s.unverified[path] == "" && !s.told[path] {
 			s.Errorf("%s: package %s was not loaded", source, path)

@@ -29,6 +29,7 @@ func checkEntry(pkg *types.Package, e catalog.Entry) error {
 // lookup finds a function, or a method in the method set of a type or of a
 // pointer to it, promoted ones included.
 func lookup(pkg *types.Package, s catalog.Symbol) (*types.Func, error) {
+	s.Name, _, _ = strings.Cut(s.Name, "@") // the mark of an older form
 	if s.Type == "" {
 		if v, ok := pkg.Scope().Lookup(s.Name).(*types.Var); ok {
 			if sig, ok := v.Type().Underlying().(*types.Signature); ok {

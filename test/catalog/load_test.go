@@ -28,8 +28,9 @@ type loader struct {
 // loadTypes returns the packages by import path. Type errors inside are borne
 // (a declaration that cgo would complete); a package that can't be found is an
 // error, but the others are returned.
-func loadTypes(paths []string) (map[string]*types.Package, error) {
+func loadTypes(module string, paths []string) (map[string]*types.Package, error) {
 	cfg := &packages.Config{
+		Dir:  module,
 		Mode: packages.NeedName | packages.NeedFiles | packages.NeedImports | packages.NeedDeps,
 		// With cgo off, the files of a client that binds a C library would be left out.
 		Env: append(os.Environ(), "CGO_ENABLED=1", "GOWORK=off"),

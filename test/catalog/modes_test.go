@@ -14,9 +14,29 @@ import (
 )
 
 // TestModes checks the verdicts on programs that use the options of real libraries.
-func TestModes(t *testing.T) {
-	const dir = "./testdata/modes"
+func TestModes(t *testing.T) { checkVerdicts(t, ".", "./testdata/modes") }
+
+// TestOlderReleases does the same for the modules that require an older release of a library.
+func TestOlderReleases(t *testing.T) {
+	modules, _ := filepath.Glob("testdata/older/*")
+	if len(modules) == 0 {
+		t.Fatal("no modules")
+	}
+	for _, module := range modules {
+		t.Run(filepath.Base(module), func(t *testing.T) {
+			alone := filepath.Join(t.TempDir(), filepath.Base(module)) // this repository configures dead letter exchanges
+			if err := os.CopyFS(alone, os.DirFS(module)); err != nil {
+				t.Fatal(err)
+			}
+			checkVerdicts(t, alone, ".")
+		})
+	}
+}
+
+// checkVerdicts compares the verdicts on a folder of a module with the comments in its files.
+func checkVerdicts(t *testing.T, module, dir string) {
 	report, err := deliverylint.Run(t.Context(), deliverylint.Config{
+		Dir:      module,
 		Env:      []string{"GOWORK=off"},
 		Patterns: []string{dir + "/..."},
 		Enable:   []string{"earlyack", "missinginbox", "outboxrelay", "publishoutsidetx", "publishunconfirmed", "publishunconfirmed/unawaited"},
@@ -32,8 +52,8 @@ func TestModes(t *testing.T) {
 		at := place(s.Pos.Filename, s.Pos.Line, s.Rule)
 		got[at] = append(got[at], cmp.Or(s.Category, string(s.Reasons[0].Code)))
 	}
-	files, _ := filepath.Glob(dir + "/*.go")
-	programs, _ := filepath.Glob(dir + "/*/main.go")
+	files, _ := filepath.Glob(filepath.Join(module, dir, "*.go"))
+	programs, _ := filepath.Glob(filepath.Join(module, dir, "*", "main.go"))
 	comment := regexp.MustCompile(` // (\w+): (\S+)$`)
 	for _, file := range slices.Concat(files, programs) {
 		text, err := os.ReadFile(file)

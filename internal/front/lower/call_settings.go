@@ -73,7 +73,8 @@ func (ix *funcIndex) mayHoldOptions(e *catalog.Entry, t types.Type) bool {
 		return false
 	case *types.Struct:
 		isOpaque := !slices.ContainsFunc(slices.Collect(u.Fields()), (*types.Var).Exported)
-		isConnection := isOpaque && e.Kind == catalog.Consumer && ix.types.Of(t) != catalog.Producer
+		createsConsumer := e.Kind == catalog.Consumer || e.Symbol.IsOlderForm()
+		isConnection := isOpaque && createsConsumer && ix.types.Of(t) != catalog.Producer
 		return !isConnection && !ix.types.isRecord(t)
 	}
 	return true

@@ -185,8 +185,20 @@ func (r *entryResolver) ofFunc(fn *ssa.Function, c *ssa.CallCommon) *catalog.Ent
 		}
 	}
 	return memo.Get(&r.static, staticCallee{obj, ssax.NamedOf(static)}, func(staticCallee) *catalog.Entry {
-		return cmp.Or(r.lookupFunc(obj, static), r.entMethod(obj), modelMethod(obj), r.unknownReceive(c))
+		return cmp.Or(r.inFormOf(obj, r.lookupFunc(obj, static)), r.entMethod(obj), modelMethod(obj), r.unknownReceive(c))
 	})
+}
+
+// inFormOf returns e, the entry of fn, or the one for an older release if fn has the parameter that only this release has.
+func (r *entryResolver) inFormOf(fn *types.Func, e *catalog.Entry) *catalog.Entry {
+	if e == nil || e.Declared || e.Symbol.Type != "" {
+		return e
+	}
+	older := r.lookup([]catalog.Symbol{e.Symbol.OlderForm()})
+	if older != nil && ssax.Param(fn.Signature(), ssax.IsFunc) == older.Func {
+		return older
+	}
+	return e
 }
 
 // lookupFunc returns the entry of fn, which is selected through the type static, or nil. The wildcard

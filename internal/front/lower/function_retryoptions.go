@@ -71,6 +71,9 @@ func (b *funcBuilder) callOptions(call *ssa.Call) {
 	}
 	switch o, known := catalog.FindRetryOption(callee.Package, callee.Name); {
 	case o.Purpose == catalog.DeclaresQueue:
+		if e := b.entries.of(&call.Call); e != nil && e.Symbol.IsOlderForm() {
+			o.Queue = e.Topic
+		}
 		b.setOption(callee, argAt(&call.Call, o.Queue), call)
 	case len(args) == 0:
 	case len(args) == 1 && keySymbol(args[0]).Name != "" && heuristic.LookupFunc.Matches(callee.Name): // header.Get(key)

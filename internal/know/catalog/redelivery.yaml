@@ -7,9 +7,14 @@ amqp:
     - github.com/rabbitmq/amqp091-go.Channel.QueueDeclare#0
     - github.com/streadway/amqp.Channel.QueueDeclare#0
     - github.com/wagslane/go-rabbitmq.NewConsumer#1
+    - github.com/wagslane/go-rabbitmq.Consumer.StartConsuming#1
   # A quorum queue has a limit by default since RabbitMQ 4. A dead-letter exchange
   # alone sets none, because a requeued message does not go there.
-  limit: [x-delivery-limit, x-queue-type=quorum, github.com/wagslane/go-rabbitmq.WithConsumerOptionsQueueQuorum]
+  limit:
+    - x-delivery-limit
+    - x-queue-type=quorum
+    - github.com/wagslane/go-rabbitmq.WithConsumerOptionsQueueQuorum
+    - github.com/wagslane/go-rabbitmq.WithConsumeOptionsQuorum
   counted: [Reject] # since RabbitMQ 4.3, a Nack is not a failed delivery
   dead-letter: [x-dead-letter-exchange]
   dead-letter-key: [x-dead-letter-routing-key]

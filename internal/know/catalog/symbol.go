@@ -75,7 +75,7 @@ const anyMethod = "*"
 
 // parseLocal reads "Type.Method", "Type.*" or "Func" of a library file.
 func parseLocal(s string) (Symbol, error) {
-	if token.IsIdentifier(s) {
+	if token.IsIdentifier(strings.TrimSuffix(s, olderForm)) {
 		return Symbol{Name: s}, nil
 	}
 	typ, method, _ := strings.Cut(s, ".")

@@ -20,12 +20,31 @@ type majorVersion struct {
 	path  string
 }
 
+// olderForm ends the name of a second entry for a function, which an older release of the same major version declares
+// with a further function among its parameters.
+const olderForm = "@old"
+
+// OlderForm returns the symbol of such an entry for s.
+func (s Symbol) OlderForm() Symbol {
+	s.Name += olderForm
+	return s
+}
+
+// IsOlderForm reports whether s is the symbol of such an entry.
+func (s Symbol) IsOlderForm() bool { return strings.HasSuffix(s.Name, olderForm) }
+
 // Unversioned returns s without the major version in its import path.
 func (s Symbol) Unversioned() Symbol {
 	if strings.Contains(s.Package, "/v") { // much cheaper than the search
 		s.Package, _ = splitMajor(s.Package)
 	}
 	return s
+}
+
+// HasInAnyVersion reports whether l has the qualified name of a function, apart from the major version of its package.
+func (l List) HasInAnyVersion(name string) bool {
+	dot := strings.LastIndexByte(name, '.')
+	return dot > 0 && l.Has(Symbol{Package: name[:dot], Name: name[dot+1:]}.Unversioned().String())
 }
 
 // splitMajor removes the major version from an import path. A path without one is

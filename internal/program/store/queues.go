@@ -24,11 +24,18 @@ func (m *Model) LosesRejected() bool {
 // NamesDeadLetterExchange reports whether a source or configuration file may name a dead letter exchange.
 func (m *Model) NamesDeadLetterExchange() bool { return m.libraryQueues().deadLetters }
 
+// declaresQueue reports whether a Go file declares a queue. A consumer of go-rabbitmq does so unless it is told not to.
+func declaresQueue(text string) bool {
+	has := func(part string) bool { return strings.Contains(text, part) }
+	startsConsumer := has(`"github.com/wagslane/go-rabbitmq"`) && (has(".NewConsumer(") || has(".StartConsuming("))
+	return has(".QueueDeclare(") || startsConsumer && !has("QueueNoDeclare") && !has("QueuePassive")
+}
+
 // readQueues reads the source tree. declared reports whether a queue is known to be declared.
 func (m *Model) readQueues(declared bool) queueConfig {
 	q := queueConfig{declared: declared}
 	read := func(text string) {
-		q.declared = q.declared || strings.Contains(text, ".QueueDeclare(")
+		q.declared = q.declared || declaresQueue(text)
 		q.deadLetters = q.deadLetters || strings.Contains(strings.ToLower(text), "dead-letter-exchange")
 	}
 	for _, dir := range m.moduleDirs() {

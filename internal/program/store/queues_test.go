@@ -13,13 +13,16 @@ import (
 // nothing in the working tree says where they put it.
 func TestLosesRejected(t *testing.T) {
 	declares := "package main\n\nfunc f() { ch.QueueDeclare(name, true, false, false, false, nil) }\n"
+	consumes := "package main\n\nimport \"github.com/wagslane/go-rabbitmq\"\n\nvar c, _ = rabbitmq.NewConsumer(conn, name"
 	for name, test := range map[string]struct {
 		files map[string]string
 		want  bool
 	}{
-		"declared":         {map[string]string{"svc/main.go": declares}, true},
-		"declared by none": {map[string]string{"svc/main.go": "package main\n"}, false},
-		"kept, in code":    {map[string]string{"svc/main.go": declares, "svc/mq/mq.go": "package mq\n\nconst k = \"x-dead-letter-exchange\"\n"}, false},
+		"declared":               {map[string]string{"svc/main.go": declares}, true},
+		"declared by a consumer": {map[string]string{"svc/main.go": consumes + ")"}, true},
+		"left to others":         {map[string]string{"svc/main.go": consumes + ", rabbitmq.WithConsumerOptionsQueueNoDeclare)"}, false},
+		"declared by none":       {map[string]string{"svc/main.go": "package main\n"}, false},
+		"kept, in code":          {map[string]string{"svc/main.go": declares, "svc/mq/mq.go": "package mq\n\nconst k = \"x-dead-letter-exchange\"\n"}, false},
 		"kept, by a policy": {map[string]string{
 			"svc/main.go": declares, "deploy/definitions.json": `{"policies":[{"definition":{"dead-letter-exchange":"dlx"}}]}`,
 		}, false},

@@ -15,13 +15,21 @@ functions:
   # The handler returns what becomes of the delivery: Ack, NackDiscard,
   # NackRequeue, or Manual.
   Consumer.Run: {kind: handler, func: 0, ack: return, on-error: redeliver}
+  # In versions 0.11 and 0.12, the constructor is given the handler.
+  NewConsumer@old: {kind: handler, func: 1, topic: 2, ack: return, on-error: redeliver}
+  # Until version 0.10, it only connects.
+  Consumer.StartConsuming: {kind: handler, func: 0, topic: 1, ack: return, on-error: redeliver}
 modes:
   Run:
     - {doubt: untraced}
   # With automatic acks, the handler's result is ignored.
-  NewConsumer:
+  NewConsumer NewConsumer@old:
     - {when: [WithConsumerOptionsConsumerAutoAck=true], ack: auto, on-error: drop, early: true, report-here: true}
     - {when: ["WithConsumerOptionsConsumerAutoAck=|false"]}
+    - {doubt: unresolved}
+  StartConsuming:
+    - {when: [WithConsumeOptionsConsumerAutoAck=true], ack: auto, on-error: drop, early: true, report-here: true}
+    - {when: ["WithConsumeOptionsConsumerAutoAck=|false"]}
     - {doubt: unresolved}
 errors:
   Ack: ack
