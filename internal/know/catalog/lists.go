@@ -248,6 +248,9 @@ const (
 	UnsentErrorTests List = "unsent-error-tests" // are true only for an error that precedes the sending of any data (func)
 	ServerErrors     List = "server-errors"      // are the types, and the methods of interfaces, of any error that a client returns (bare or qualified)
 	ErrorFuncs       List = "error-funcs"        // are the functions of package errors and its replacements (func)
+	RPCStatusFuncs   List = "rpc-status-funcs"   // return the gRPC status of an error, or its code (qualified)
+	RPCRequestCodes  List = "rpc-request-codes"  // are the codes of gRPC that blame the request, which no outage has
+	PermanentErrors  List = "permanent-errors"   // tell a retry that an error will not go away (qualified, without a major version)
 	ErrorCodeFuncs   List = "error-code-funcs"   // return the kind of the error that they are given (qualified)
 	SingleRowReaders List = "single-row-readers" // fail if there is no row (origin)
 	PresenceTests    List = "presence-tests"     // report whether a read has found what their receiver stands for (func)

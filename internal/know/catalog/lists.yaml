@@ -284,6 +284,10 @@ server-errors: ["...pgconn.PgError", "...pq.Error", "...pgdriver.Error", "...mys
 error-funcs: [errors...., github.com/pkg/errors...., github.com/cockroachdb/errors...., github.com/friendsofgo/errors....,
   emperror.dev/errors...., golang.org/x/xerrors....]
 error-code-funcs: [google.golang.org/grpc/status.Code]
+rpc-status-funcs: [google.golang.org/grpc/status.Code, google.golang.org/grpc/status.Convert, google.golang.org/grpc/status.FromError]
+# InvalidArgument, NotFound, AlreadyExists, PermissionDenied, FailedPrecondition, OutOfRange, Unimplemented and Unauthenticated.
+rpc-request-codes: ["3", "5", "6", "7", "9", "11", "12", "16"]
+permanent-errors: [github.com/cenkalti/backoff.Permanent, github.com/avast/retry-go.Unrecoverable]
 single-row-readers: ["...Row).Scan", "...Row).StructScan", "...Row).MapScan", "...canner).Scan", "....CollectOneRow", "....CollectExactlyOneRow",
   "...sqlx.DB).Get", "...sqlx.Tx).Get", "...Stmt).Get", "...sqlx.Get", "....GetContext", "...scan.Get", "...scan.ScanOne",
   "...SingleResult).Err", "...SingleResult).Decode", "...gocql.Query).Scan", "...gocql-driver/v2.Query).Scan...", "...Builder).Scan", "...Builder).ScanContext"]

@@ -1,6 +1,11 @@
 package outcome
 
-import "go/token"
+import (
+	"go/token"
+	"strconv"
+
+	"github.com/deliverylint/deliverylint/internal/know/catalog"
+)
 
 // This file compares values and computes with them. A comparison has three results, and is maybe
 // whenever the values do not decide it. The evaluator then follows both sides of the branch.
@@ -69,6 +74,8 @@ func equal(x, y *value) truth {
 		return maybe
 	case y.kind == fault: // err == sql.ErrNoRows
 		return y.matches(x)
+	case y.kind == detail && y.name == rpcStatus && x.kind == number: // status.Code(err) == codes.InvalidArgument
+		return min(maybe, truthOf(!catalog.RPCRequestCodes.Has(strconv.FormatInt(x.integer(), 10))))
 	case y.kind == detail && x.isConstant(): // pgErr.Code == "23505"
 		return y.describedError().hasDetail(x, isEqual)
 	case y.kind == detail:

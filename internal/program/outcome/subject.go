@@ -43,7 +43,7 @@ const (
 	failsWithAnyError
 	// failsWithRefusal stands for Fails in a reply if the [ErrorKind] is Refusal.
 	failsWithRefusal
-	// failsInServer stands for Fails in a reply if the [ErrorKind] is ServerOutage.
+	// failsInServer stands for Fails in a reply if the [ErrorKind] is ServerOutage or TemporaryOutage.
 	failsInServer
 	// failsPlainly stands for Fails in a reply if the [ErrorKind] is PlainOutage.
 	failsPlainly
@@ -70,6 +70,8 @@ const (
 	Outage
 	// ServerOutage is like Outage, but is not the cancellation or the deadline of a context.
 	ServerOutage
+	// TemporaryOutage is like ServerOutage, but also fails each test by which the code picks the errors that it calls permanent.
+	TemporaryOutage
 	// PlainOutage is like Outage, but has only a message or code that is known to stand for one.
 	PlainOutage
 	// UnnamedError equals no sentinel, code or message, and has no type that a test names. A test that
@@ -92,7 +94,7 @@ func (r *run) subjectReply(o Outcome) *value {
 		return replyOf(failsWithAnyError)
 	case o == Fails && r.Error == Refusal:
 		return replyOf(failsWithRefusal)
-	case o == Fails && r.Error == ServerOutage:
+	case o == Fails && (r.Error == ServerOutage || r.Error == TemporaryOutage):
 		return replyOf(failsInServer)
 	case o == Fails && r.Error == PlainOutage:
 		return replyOf(failsPlainly)

@@ -160,6 +160,7 @@ func (c *Evaluator) sumUp(d delivery, result *outcome.Result) Settlement {
 	s.mayAckByUntracedError = s.Acked == outcome.Sometimes && slices.ContainsFunc(result.Conditions(), func(b outcome.Branch) bool {
 		return b.Func.Blocks[b.Block].If.TestsError()
 	})
+	s.callsPermanent = s.isExamined && result.Reacts(func(c ir.Call) bool { return catalog.PermanentErrors.HasInAnyVersion(c.Node.Static) })
 	s.mayStall = c.mayStall(d, result, loss)
 	s.Kept = s.mayStall || slices.ContainsFunc(endings, func(e outcome.Ending) bool {
 		if endsAtCheckpoint(e) {

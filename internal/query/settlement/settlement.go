@@ -64,6 +64,8 @@ type Settlement struct {
 	// mayAckByUntracedError reports whether the acknowledgement depends on a test of an error whose
 	// value was not traced, and which the code may have made from the failure.
 	mayAckByUntracedError bool
+	// callsPermanent reports whether some path tells a retry that the error is permanent.
+	callsPermanent bool
 	// mayStall reports whether the failure may stop the later commits, which would cover the message.
 	mayStall bool
 
@@ -165,6 +167,15 @@ func (c *Evaluator) settleError(w paths.Witness) Settlement {
 		scenario.Error = outcome.ServerOutage
 		if ofServer := c.Evaluate(scenario); ofServer.IsLoss() {
 			return ofServer
+		}
+	}
+	// If the code keeps the message only for the errors that it calls permanent, it loses it in each outage:
+	//
+	//	if err := save(m); isInvalid(err) { return backoff.Permanent(err) }; return nil
+	if dependsOnKind && s.callsPermanent {
+		scenario.Error = outcome.TemporaryOutage
+		if temporary := c.Evaluate(scenario); temporary.IsLoss() {
+			return temporary
 		}
 	}
 	return s
