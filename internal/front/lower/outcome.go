@@ -212,6 +212,8 @@ func (b *outcomeBuilder) setSubject(out *ir.Predicate, p predicate) {
 		out.Kind, out.Key = ir.TestsNextError, b.key(loopOperand(p))
 	case isErrorCollection(list) && p.testsZero(): // len(errs) > 0
 		out.Key = b.key(list)
+	case b.optionalTx(list) != nil && p.testsZero(): // len(txs) > 0
+		out.Handle = b.optionalTx(list)
 	case p.kind == ir.TestsSuccess, p.kind == ir.TestsErrorKind: // err != nil, errors.Is(err, target)
 		out.Key = b.key(p.x)
 	case p.kind == ir.TestsBool:
@@ -230,6 +232,24 @@ func (b *outcomeBuilder) setSubject(out *ir.Predicate, p predicate) {
 			b.setWired(out, p.x)
 		}
 	}
+}
+
+// optionalTx returns an element of v if that is a parameter such as txs ...*sql.Tx, and otherwise nil.
+func (b *outcomeBuilder) optionalTx(v ssa.Value) *ir.Value {
+	param, ok := v.(*ssa.Parameter)
+	if !ok {
+		return nil
+	}
+	list, ok := param.Type().Underlying().(*types.Slice)
+	if !ok {
+		return nil
+	}
+	element := &ir.Value{Kind: ir.ValueField, Name: "[]", Class: b.types.Of(list.Elem())}
+	if !element.AdmitsTx() {
+		return nil
+	}
+	element.Of = []*ir.Value{b.values.of(v)}
+	return element
 }
 
 // setWired sets out.Wired for the bool, pointer or interface v. Exported fields are left out, since reflection

@@ -41,13 +41,40 @@ func (w *Walker) evalChoice(act *activation, s *State, v *ir.Value) value {
 		return newValue(oneOf, "", nil, fns)
 	case best.from == older: // the other alternatives need not be
 		best.from = traced
-	case best.kind != txHandle, !pooled.known(), testsHandle(act.f):
+	case best.kind != txHandle, !pooled.known():
+	case w.mayPassOverTx(act.f):
+		best.from = guessed
+	case testsHandle(act.f):
 	case source.Kind == ir.ValueCall && mayDiscardTx(act.f, act.f.Node(source.Index), v):
 		return pooled
 	case source.Kind == ir.ValueParam, source.Kind == ir.ValueFree:
 		best.from = guessed
 	}
 	return best
+}
+
+// mayPassOverTx reports whether another condition of f leads to the code for a missing transaction:
+//
+//	h := s.db; if tx, ok := ctx.Value(key).(*sql.Tx); ok && s.joins { h = tx }
+func (w *Walker) mayPassOverTx(f *ir.Func) bool {
+	seeksTx := func(test *ir.Predicate) bool {
+		call := f.CallOf(test.Key)
+		return test.Handle.AdmitsTx() || call != nil && test.Key.Bool && w.anyCallee(call, w.choosesHandle)
+	}
+	for _, b := range f.Blocks {
+		if b.If.SideWith(ir.No) < 0 || !seeksTx(b.If) {
+			continue
+		}
+		fallback := b.Succs[b.If.SideWith(ir.No)]
+		for _, from := range f.Blocks[fallback].Preds {
+			other := &f.Blocks[from]
+			isUnwired := slices.Contains(w.slice(f).unwired, cfg.Edge{Block: from, Side: slices.Index(other.Succs, fallback)})
+			if other.If != nil && !seeksTx(other.If) && !isContext(other.If.Handle) && !isUnwired {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // mayDiscardTx reports whether choice may be a pool although begin has started a transaction:

@@ -10,9 +10,13 @@ import (
 )
 
 // resolveHandleGetter simplifies the summary of a function that returns the
-// context's transaction or else the pool. If some exit returns a transaction, the
-// pool exits are dropped. If some exit returns an unknown handle, the pool results
+// context's transaction or else the pool. If some exit returns an unknown handle, the pool results
 // become unknown too, so that the caller's state decides.
+//
+// The walk does not take the branch for a missing transaction if there is one. So if exits of both kinds
+// remain, a further condition chooses between them. They become one, whose transaction is only a guess:
+//
+//	if tx, ok := ctx.Value(key).(*sql.Tx); ok && s.joins { return tx }; return s.db
 func resolveHandleGetter(f *ir.Func, r *funcSummary) {
 	for i, v := range f.Returns {
 		if v.Class != catalog.Either && v.Class != catalog.Tx && v.Class != catalog.Pool && v.Kind != ir.ValueChoice {
@@ -32,11 +36,24 @@ func resolveHandleGetter(f *ir.Func, r *funcSummary) {
 				open = open || e.result(i).from != older
 			}
 		}
+		if pooled && tx {
+			doubtTxResults(r, i)
+		}
 		if pooled && (tx || open) {
 			discardPoolResults(r, i, tx)
 		}
 		if tx {
 			forgetOlderResults(r, i)
+		}
+	}
+}
+
+// doubtTxResults makes the transaction in result i a guess.
+func doubtTxResults(r *funcSummary, i int) {
+	for j := range r.exits {
+		if e := &r.exits[j]; e.result(i).hasTx() {
+			e.vals = slices.Clone(e.vals)
+			e.vals[i] = e.vals[i].asGuess()
 		}
 	}
 }

@@ -1,6 +1,10 @@
 package paths
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/deliverylint/deliverylint/internal/base/slicex"
+)
 
 // valueKind classifies an abstract value.
 type valueKind byte
@@ -115,6 +119,17 @@ func (a value) rename(ids renaming) value {
 		of[i] = x.rename(ids)
 	}
 	return newValue(a.kind, a.name(), a.names(), of)
+}
+
+// asGuess returns a with each transaction in it marked as one that may also be a pool.
+func (a value) asGuess() value {
+	switch {
+	case a.kind == txHandle:
+		a.from = guessed
+	case a.holdsTx():
+		return newValue(a.kind, a.name(), a.names(), slicex.Map(a.elems(), value.asGuess))
+	}
+	return a
 }
 
 // handle returns the most specific database handle that a is or contains.
