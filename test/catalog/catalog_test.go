@@ -134,8 +134,9 @@ func (s *suite) checkFinalErrors(c *catalog.Catalog) {
 // onlyInOlder returns the symbols that the current release of their library lacks, each with a module that requires an older one.
 func onlyInOlder() map[string]string {
 	return map[string]string{
-		"github.com/wagslane/go-rabbitmq.Consumer.StartConsuming": "testdata/older/rabbitmq0.10",
-		"github.com/wagslane/go-rabbitmq.NewConsumer@old":         "testdata/older/rabbitmq0.12",
+		"github.com/wagslane/go-rabbitmq.Consumer.StartConsuming":  "testdata/older/rabbitmq0.10",
+		"github.com/wagslane/go-rabbitmq.NewConsumer@old":          "testdata/older/rabbitmq0.12",
+		"github.com/wagslane/go-rabbitmq.WithConsumeOptionsQuorum": "testdata/older/rabbitmq0.10",
 	}
 }
 
