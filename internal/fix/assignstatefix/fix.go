@@ -59,6 +59,8 @@ func Fix(p *edit.Package, f *finding.Finding) []finding.Fix {
 		return append(fix.Decline(reason), w.proposeStates(reason)...)
 	case w.column.HasStates() && w.table.Version != "":
 		return firstOffered(w.guardVersion(), w.guardStates())
+	case w.column.HasStates() && w.leavesStatesUnordered() && f.Category == category.Unguarded:
+		return firstOffered(w.guardStates(), w.guardUndeclared())
 	case w.column.HasStates():
 		return w.guardStates()
 	case w.table.Version != "":

@@ -16,15 +16,13 @@ func TestUndeclaredVersion(t *testing.T) {
 
 		{"read back", "PlanUpdated", "PlanID", "defer verify()", `func verify() { db.QueryRow("SELECT status FROM plans").Scan(new(string)) }`, "no: must also skip verify"},
 		{"unknown call", "PlanUpdated", "PlanID", "_ = hook(e.Status)", "var hook func(string) error", "no: must also skip hook"},
-		{"row created with a version", "PlanUpdated", "PlanID", "", `func Add(id string) { db.Exec("INSERT INTO plans (id, version) VALUES ($1, 1)", id) }`, "event_version <= $4"},
-		{"new column and a copy of whole rows", "PlanUpdated", "PlanID", "", `func Add(id string) { db.Exec("INSERT INTO plans (id, version) VALUES ($1, 1)", id) }
-const retire = "CREATE TABLE old (id text); CREATE FUNCTION retire() RETURNS void LANGUAGE sql AS $$ INSERT INTO old SELECT * FROM plans $$"`, "no: the function retire of the schema"},
+		{"row created with a version", "PlanUpdated", "PlanID", "", `func Add(id string) { db.Exec("INSERT INTO plans (id, version) VALUES ($1, 1)", id) }`, "no: could look outdated"},
 		{"copy in memory", "PlanUpdated", "PlanID", "last = e.Status", "var last string", "no: the change to last"},
 		{"row of a parent", "PlanUpdated", "ParentID", "", "", "no: other than this one row"},
 		{"shortened key", "PlanUpdated", "PlanID", "e.PlanID = e.PlanID[:4]", "", "no: other than this one row"},
 		{"earlier revision", "PlanRestored", "PlanID", "", "", "no: even an earlier one"},
-		{"optional", "PlanUpdated", "PlanID", "if e.Version == 0 { println() }", "", "no: may lack it"},
-		{"default", "PlanUpdated", "PlanID", "println(max(e.Version, 1))", "", "no: may lack it"},
+		{"optional", "PlanUpdated", "PlanID", "if e.Version == 0 { println() }", "", "no: may lack PlanUpdated.Version"},
+		{"default", "PlanUpdated", "PlanID", "println(max(e.Version, 1))", "", "no: may lack PlanUpdated.Version"},
 		{"counter in memory", "PlanUpdated", "PlanID", "", "var n int64\nfunc New(s string) PlanUpdated { n++; return PlanUpdated{s, s, s, n} }", "no: its own counter"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
@@ -40,9 +38,24 @@ func Handle(e ` + test.message + ") error {\n" + test.before + `
 	}
 }
 
-// TestWriters checks that a guard has a column of its own unless all that writes the existing one is known.
+// TestNewColumn checks that no column is added to a table whose whole rows are copied.
+func TestNewColumn(t *testing.T) {
+	const retire = `const retire = "CREATE TABLE old (id text); CREATE FUNCTION retire() RETURNS void LANGUAGE sql AS $$ INSERT INTO old SELECT * FROM plans $$"`
+	for more, want := range map[string]string{"": "event_version <= $3", retire: "no: the function retire of the schema"} {
+		src := `type PlanUpdated struct{ PlanID, Status string; Version int64 }
+//deliverylint:handler ack=return on-error=redeliver message=0
+func Handle(e PlanUpdated) error {
+	_, err := db.Exec("UPDATE plans SET status = $2 WHERE id = $1", e.PlanID, e.Status)
+	return err
+}
+` + more
+		fixtest.Expect(t, fixtest.Build(t, src), assignstate.Check(enginetest.Build(t, src).Result, nil), assignstate.Fix, want)
+	}
+}
+
+// TestWriters checks that a guard compares the stored column only if all that writes that column is known.
 func TestWriters(t *testing.T) {
-	const reused, own = "OR version <= $3", "event_version <= $4"
+	const reused, declined = "OR version <= $3", "no: could look outdated"
 	const helpers = `
 func run(query string, args ...any) { exec(query, args...) }
 func exec(query string, args ...any) { db.Exec(query, args...) }`
@@ -53,23 +66,23 @@ func exec(query string, args ...any) { db.Exec(query, args...) }`
 		{"other column of any table", `db.Exec("UPDATE " + text + " SET name = '' WHERE id = $1", id)`, "", reused},
 		{"other column in a helper", `run("UPDATE plans SET name = $2 WHERE id = $1", id, text)`, helpers, reused},
 		{"earliest version", `db.Exec("INSERT INTO plans (id, version) VALUES ($1, 0)", id)`, "", reused},
-		{"written back", load + `db.Exec("UPDATE plans SET name = $2, version = $3 WHERE id = $1", id, text, v)`, "", own},
+		{"written back", load + `db.Exec("UPDATE plans SET name = $2, version = $3 WHERE id = $1", id, text, v)`, "", declined},
 		{"delete", `db.Exec("DELETE FROM plans WHERE " + text)`, "", reused},
 		{"routine of another table", "", `const f = "CREATE TABLE teams (version int); CREATE FUNCTION f() RETURNS void LANGUAGE sql AS $$ UPDATE teams SET version = 1 $$"`, reused},
 
-		{"increment", `db.Exec("UPDATE plans SET version = version + 1 WHERE id = $1", id)`, "", own},
-		{"increment in Go", load + `db.Exec("UPDATE plans SET version = $2 WHERE id = $1", id, v+1)`, "", own},
-		{"increment on conflict", `db.Exec("INSERT INTO plans (id) VALUES ($1) ON CONFLICT (id) DO UPDATE SET version = plans.version + 1", id)`, "", own},
-		{"increment in a helper", `run("UPDATE plans SET version = version + 1 WHERE id = $1", id)`, helpers, own},
-		{"increment of any table", `db.Exec("UPDATE " + text + " SET version = version + 1 WHERE id = $1", id)`, "", own},
-		{"second row", `db.Exec("INSERT INTO plans (id, version) VALUES ('a', 0), ('b', 7)")`, "", own},
-		{"unread assignments", `db.Exec("UPDATE plans SET " + text + " WHERE id = $1", id)`, "", own},
-		{"unread statement", `db.Exec(queries[id], id)`, "", own},
-		{"unread statement in a helper", `run(queries[id], id)`, helpers, own},
-		{"unread query", `db.QueryRow(queries[id], id)`, "", own},
-		{"unknown routine", `db.Exec("CALL touch($1)", id)`, "", own},
-		{"routine", "", `const f = "CREATE TABLE teams (id text); CREATE FUNCTION f() RETURNS void LANGUAGE sql AS $$ UPDATE plans SET version = version + 1 $$"`, own},
-		{"trigger of another table", "", `const t = "CREATE TABLE teams (id text); CREATE TRIGGER t AFTER UPDATE ON teams FOR EACH ROW UPDATE plans SET version = version + 1"`, own},
+		{"increment", `db.Exec("UPDATE plans SET version = version + 1 WHERE id = $1", id)`, "", declined},
+		{"increment in Go", load + `db.Exec("UPDATE plans SET version = $2 WHERE id = $1", id, v+1)`, "", declined},
+		{"increment on conflict", `db.Exec("INSERT INTO plans (id) VALUES ($1) ON CONFLICT (id) DO UPDATE SET version = plans.version + 1", id)`, "", declined},
+		{"increment in a helper", `run("UPDATE plans SET version = version + 1 WHERE id = $1", id)`, helpers, declined},
+		{"increment of any table", `db.Exec("UPDATE " + text + " SET version = version + 1 WHERE id = $1", id)`, "", declined},
+		{"second row", `db.Exec("INSERT INTO plans (id, version) VALUES ('a', 0), ('b', 7)")`, "", declined},
+		{"unread assignments", `db.Exec("UPDATE plans SET " + text + " WHERE id = $1", id)`, "", declined},
+		{"unread statement", `db.Exec(queries[id], id)`, "", declined},
+		{"unread statement in a helper", `run(queries[id], id)`, helpers, declined},
+		{"unread query", `db.QueryRow(queries[id], id)`, "", declined},
+		{"unknown routine", `db.Exec("CALL touch($1)", id)`, "", declined},
+		{"routine", "", `const f = "CREATE TABLE teams (id text); CREATE FUNCTION f() RETURNS void LANGUAGE sql AS $$ UPDATE plans SET version = version + 1 $$"`, declined},
+		{"trigger of another table", "", `const t = "CREATE TABLE teams (id text); CREATE TRIGGER t AFTER UPDATE ON teams FOR EACH ROW UPDATE plans SET version = version + 1"`, declined},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			src := `type PlanUpdated struct{ PlanID, Status string; Version int64 }
@@ -92,13 +105,10 @@ func Edit(id, text string) { ` + test.code + " }\n" + test.more
 	}
 }
 
-// TestDeclaredVersion checks that a guard is safe only if it lets a message without a version pass.
+// TestDeclaredVersion checks that no guard is safe, since it skips a message without a version.
 func TestDeclaredVersion(t *testing.T) {
 	const settings = "tables: {plans: {version: at}}"
-	for _, test := range []struct{ field, column, want string }{
-		{"time.Time", "timestamptz", "safe"},
-		{"int64", "bigint", "unsafe"},
-	} {
+	for _, test := range []struct{ field, column string }{{"time.Time", "timestamptz"}, {"int64", "bigint"}} {
 		src := `const schema = "CREATE TABLE plans (id text PRIMARY KEY, status text, at ` + test.column + `)"
 type PlanUpdated struct{ PlanID, Status string; OccurredAt ` + test.field + ` }
 //deliverylint:handler ack=return on-error=redeliver message=0
@@ -109,8 +119,8 @@ func Handle(e PlanUpdated) error {
 		findings := assignstate.Check(enginetest.BuildWith(t, settings, src).Result, nil)
 		fixtest.Expect(t, fixtest.BuildWith(t, settings, src), findings, assignstate.Fix, "at <= $3")
 		for _, fix := range findings[0].Fixes {
-			if fix.Applicability.String() != test.want {
-				t.Errorf("%s: the fix assumes %q, want it %s", test.field, fix.Assumptions, test.want)
+			if fix.Applicability.String() != "unsafe" {
+				t.Errorf("%s: the fix is %s", test.field, fix.Applicability)
 			}
 		}
 	}

@@ -97,7 +97,7 @@ func (w *write) leavesStatesUnordered() bool {
 	case len(notFinal(w.Values)) == 0: // a final state may replace any that is not
 		return false
 	}
-	return !areConstant || len(notFinal(w.Values, others)) > 1
+	return !areConstant || len(notFinal(w.Values, others, w.knownStates())) > 1
 }
 
 // guardStates guards w by the declared states, or asks for the transitions if the final states do not suffice.

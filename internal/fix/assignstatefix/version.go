@@ -75,7 +75,11 @@ func (w *write) guardUndeclared() []finding.Fix {
 	isStored := func(v facts.Version) bool { return w.columnWith(v) != "" }
 	v := versions[max(0, slices.IndexFunc(versions, isStored))]
 	if derived := w.columnComputedFrom(v); derived != "" && !isStored(v) {
-		reason := "the write stores " + v.Name() + " in " + derived + " in a form that may not order the messages, and a second column would leave the existing rows unprotected"
+		form := "a form that may not order the messages"
+		if w.stored(derived).Type == nil {
+			form = "a way that the fix cannot repeat in a guard"
+		}
+		reason := "the write stores " + v.Name() + " in " + derived + " in " + form + ", and a second column would leave the existing rows unprotected"
 		return append(fix.Decline(reason), w.proposeStates(reason)...)
 	}
 	column, added, isProven := w.columnFor(v)
@@ -84,10 +88,13 @@ func (w *write) guardUndeclared() []finding.Fix {
 		return w.proposeColumn("the write at "+rival+" also sets "+w.Column+", without a version", column, v.Name())
 	}
 	switch {
-	case len(fixes) > 0 && fix.Offered(fixes) == nil: // an order of states may get around the obstacle
-		return append(fixes, w.proposeStates(fixes[0].Declined.Reason)...)
 	case len(fixes) == 0:
 		return nil
+	case fix.Offered(fixes) == nil && added == nil: // a declaration of the column vouches for the statements that were not read
+		reason := fixes[0].Declined.Reason
+		return slices.Concat(fixes, w.proposeColumn(reason, column, v.Name()), w.proposeStates(reason))
+	case fix.Offered(fixes) == nil: // an order of states may get around the obstacle
+		return append(fixes, w.proposeStates(fixes[0].Declined.Reason)...)
 	case v.Doubt != "" && added != nil:
 		return proposeField(versions)
 	case v.Doubt != "":

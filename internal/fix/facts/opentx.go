@@ -145,8 +145,7 @@ func BeginsOn(begin *edit.Site, pool ast.Expr) bool {
 			}
 			isSpelledAlike := (fn.Node == begin.Call || isOwnMethod) && fn.Source(x) == begin.Source(pool)
 			used, wanted := origin.OriginOf(m, fn.Package, x), origin.OriginOf(m, begin.Package, pool)
-			isDeclared := SharesPool(begin) && !used.Distinct(wanted)
-			if !isSpelledAlike && !isDeclared && !used.Same(wanted) {
+			if !isSpelledAlike && !used.Same(wanted) && !SharesPool(begin, used, wanted) {
 				return false
 			}
 			isMentioned = true

@@ -7,6 +7,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/fix"
 	"github.com/deliverylint/deliverylint/internal/fix/edit"
+	"github.com/deliverylint/deliverylint/internal/fix/origin"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/result/finding"
@@ -38,8 +39,25 @@ func askForLimit(s *edit.Site, obstacle string) error {
 	})
 }
 
-// SharesPool reports whether the user has answered the question of [AskForPool].
-func SharesPool(s *edit.Site) bool { return Of(s.Package).Catalog().SharesPool(functionOf(s)) }
+// SharesPool reports whether the user has answered the question of [AskForPool], and the code does
+// not show that the pools a and b differ.
+func SharesPool(s *edit.Site, a, b origin.Origin) bool {
+	return Of(s.Package).Catalog().SharesPool(functionOf(s)) && !a.Distinct(b) && !isOpenedBeside(a, b) && !isOpenedBeside(b, a)
+}
+
+// isOpenedBeside reports whether pool comes from a call, while other comes from another call or is a
+// parameter of the function that makes the call.
+func isOpenedBeside(pool, other origin.Origin) bool {
+	call, _ := pool.Call()
+	otherCall, _ := other.Call()
+	switch {
+	case call == nil:
+		return false
+	case otherCall != nil:
+		return types.ExprString(call) != types.ExprString(otherCall)
+	}
+	return other.Param != nil && other.Param.Parent().Contains(call.Pos())
+}
 
 // AskForPool returns an obstacle that is removed if all statements of the function of s use one pool.
 func AskForPool(s *edit.Site, obstacle string) error {

@@ -251,7 +251,7 @@ func (w *RowWrite) doubtAbout(s *edit.Site, message types.Type, field *types.Var
 		return "each sender may count for itself"
 	case types.SizesFor("gc", "amd64").Sizeof(field.Type()) < 4:
 		return "so small a counter may wrap around"
-	case whyAbsent(s, field) != "":
+	case whyAbsent(s, message, field) != "":
 		return "some messages may lack it"
 	case slices.ContainsFunc(origin.Assignments(s.Module, field), isOfProcess):
 		return "a process may set it from its own counter or clock"

@@ -1,11 +1,15 @@
 package facts
 
 import (
+	"cmp"
 	"errors"
 	"go/ast"
+	"go/constant"
+	"go/token"
 	"go/types"
 	"slices"
 	"strings"
+	"time"
 
 	"golang.org/x/tools/go/types/typeutil"
 
@@ -36,7 +40,7 @@ func (c copySearch) isCopy(value origin.Origin) bool {
 	if value.Expr == nil || value.Out {
 		return false
 	}
-	x := withoutConversions(value.Pkg, value.Expr)
+	x := WithoutConversions(value.Pkg, value.Expr)
 	if c.selectsVersion(value.Pkg, x) {
 		return true
 	}
@@ -51,15 +55,19 @@ func (c copySearch) isCopy(value origin.Origin) bool {
 
 // selectsVersion reports whether x is the version's field or getter, selected from a value of the message's type.
 func (c copySearch) selectsVersion(p *edit.Package, x ast.Expr) bool {
-	for _, name := range slices.Backward(strings.Split(c.version.Path, ".")) {
+	for names := strings.Split(c.version.Path, "."); len(names) > 0; {
 		if getter, ok := x.(*ast.CallExpr); ok && len(getter.Args) == 0 {
 			x = getter.Fun
 		}
 		selector, ok := x.(*ast.SelectorExpr)
-		if !ok || fieldName(selector.Sel.Name) != fieldName(name) {
+		if !ok || fieldName(selector.Sel.Name) != fieldName(names[len(names)-1]) {
 			return false
 		}
-		x = selector.X
+		depth := 1
+		if selection := p.Info.Selections[selector]; selection != nil {
+			depth = len(selection.Index()) // a promoted field passes through the embedded structs
+		}
+		x, names = selector.X, names[:max(len(names)-depth, 0)]
 	}
 	return edit.TypeName(p.Info.TypeOf(x)) == c.version.Message
 }
@@ -81,16 +89,16 @@ func (c copySearch) argumentsFor(v *types.Var) (values []origin.Origin) {
 	return values
 }
 
-// withoutConversions returns the operand of the conversions in x that keep both its order and its precision:
+// WithoutConversions returns the operand of the conversions in x that keep both its order and its precision:
 //
 //	int64(e.Version), e.At.UTC(), e.At.UnixMicro(), time.UnixMilli(e.Millis)
-func withoutConversions(p *edit.Package, x ast.Expr) ast.Expr {
+func WithoutConversions(p *edit.Package, x ast.Expr) ast.Expr {
 	call, ok := ast.Unparen(x).(*ast.CallExpr)
 	if !ok {
 		return ast.Unparen(x)
 	}
 	if p.Info.Types[call.Fun].IsType() {
-		return withoutConversions(p, call.Args[0])
+		return WithoutConversions(p, call.Args[0])
 	}
 	callee := typeutil.StaticCallee(p.Info, call)
 	if callee == nil {
@@ -98,9 +106,16 @@ func withoutConversions(p *edit.Package, x ast.Expr) ast.Expr {
 	}
 	switch callee.FullName() {
 	case "time.Unix", "time.UnixMilli", "time.UnixMicro":
-		return withoutConversions(p, call.Args[0])
+		if p.Info.Types[call.Args[0]].Value != nil { // time.Unix(0, nanoseconds)
+			return WithoutConversions(p, edit.Final(call.Args))
+		}
+		return WithoutConversions(p, call.Args[0])
+	case "(time.Time).Truncate", "(time.Time).Round":
+		if unit := p.Info.Types[call.Args[0]].Value; unit != nil && constant.Compare(unit, token.LEQ, constant.MakeInt64(int64(time.Millisecond))) {
+			return WithoutConversions(p, edit.ReceiverOf(call))
+		}
 	case "(time.Time).UTC", "(time.Time).Local", "(time.Time).In", "(time.Time).UnixMilli", "(time.Time).UnixMicro", "(time.Time).UnixNano":
-		return withoutConversions(p, edit.ReceiverOf(call))
+		return WithoutConversions(p, edit.ReceiverOf(call))
 	}
 	return call
 }
@@ -131,11 +146,13 @@ func (w *RowWrite) fieldsIn(column string) (names []string) {
 
 // CheckVersionIsSet returns an error if the code shows that a message may lack the version that a guard would compare.
 // The guard would take such a message for the oldest, and skip it. The version is the field v, or else the one that
-// w stores in column. If neither is known, each field that may be a version counts.
+// w stores in column, which may be "". If neither is known, each field that may be a version counts.
 func (w *RowWrite) CheckVersionIsSet(column string, v *Version) error {
-	names := w.fieldsIn(column)
+	var names []string
 	if v != nil {
 		names = []string{fieldName(v.Path)}
+	} else if column != "" {
+		names = w.fieldsIn(column)
 	}
 	isVersion := func(field *types.Var) bool {
 		if names == nil {
@@ -149,7 +166,7 @@ func (w *RowWrite) CheckVersionIsSet(column string, v *Version) error {
 				if !isVersion(field) {
 					continue
 				}
-				if why := whyAbsent(s, field); why != "" {
+				if why := whyAbsent(s, message.Type(), field); why != "" {
 					name := heuristic.Unqualified(edit.TypeName(message.Type())) + "." + path
 					return errors.New("a message may lack " + name + ", since " + why + ", and a guard would skip that message")
 				}
@@ -172,17 +189,30 @@ func (w *RowWrite) sitesFrom(path []ir.Call) []*edit.Site {
 
 // whyAbsent returns the clause that says how the code shows that a field of a message can be unset, or "".
 // A tag such as omitempty does not show that: it only leaves out a zero, which is a valid version.
-func whyAbsent(s *edit.Site, field *types.Var) string {
+func whyAbsent(s *edit.Site, message types.Type, field *types.Var) string {
 	_, isPointer := field.Type().Underlying().(*types.Pointer)
-	switch omissions := origin.OmittedIn(s.Module, field); {
+	switch builder := builtWithout(s.Module, message, field); {
 	case isPointer:
 		return "it is a pointer"
-	case len(omissions) > 0:
-		return "the code at " + edit.Place(s.Fset.Position(omissions[0].Pos())) + " builds a message without it"
+	case builder != nil:
+		return "the code at " + edit.Place(s.Fset.Position(builder.Pos())) + " builds a message without it"
 	case isOptional(s, field):
 		return "the code tests it or gives it a default, and goes on"
 	}
 	return ""
+}
+
+// builtWithout returns code that builds a message and leaves out a field, or the struct that holds the field.
+func builtWithout(m *edit.Module, message types.Type, field *types.Var) ast.Node {
+	for _, outer := range edit.FieldsOf(message) {
+		switch {
+		case outer == field:
+			return origin.BuiltWithout(m, message, field, field)
+		case slices.Contains(edit.FieldsOf(outer.Type()), field):
+			return cmp.Or(origin.BuiltWithout(m, message, outer, field), origin.BuiltWithout(m, outer.Type(), field, field))
+		}
+	}
+	return nil
 }
 
 // isOptional reports whether the package of s may have a default for a field, or tests it and goes on either way.

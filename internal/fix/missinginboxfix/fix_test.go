@@ -92,7 +92,7 @@ func (b *Book) Handle(e Event) error {
 		{"dropped error", table, with(add, "return err", "println(err)"), with(each, work, work+line), "no: not shown to come again"},
 		{"unknown call before the commit", table, work + "_ = hook()\n" + line, "var hook func() error", "no: before the writes are committed"},
 		{"result set by a callee", table, add + "if done {\nreturn nil\n}\n", with(each, work, work+"finish()\n") + "\nvar done bool\nfunc finish() { done = true }", "no: a change to done"},
-		{"flag reset by a callee", table, "busy = true\n" + work + "finish()\n", "var busy bool\nfunc finish() { busy = false }", "no: a change to busy"},
+		{"flag reset by a callee", table, "busy = true\n" + work + "finish()\n", "var busy bool\nfunc finish() { busy = false }", "no: the handler changes busy before"},
 		{"release by a closure", table, "unlock := lock()\n" + work + "unlock()\n", "func lock() func() { return func() {} }", "no: would skip unlock()"},
 		{"lock raised after a foreign key", table, work + line + with(line, "INSERT INTO lines (id) VALUES ($1)", "DELETE FROM carts WHERE id = $1"), `const lines = "CREATE TABLE lines (id text REFERENCES carts (id))"`, "no: must raise"},
 		{"key without the consumer", "consumer text, message_id text PRIMARY KEY", work, "", "no: not keyed by exactly"},

@@ -21,5 +21,5 @@ func withGeneralExample(steps []finding.PlanStep, f *finding.Finding, doc string
 	if code == "" {
 		return steps
 	}
-	return append(slices.Clip(steps), finding.PlanStep{Text: advice + " Adapt this general example to your libraries:", Code: code})
+	return append(slices.Clip(steps), finding.PlanStep{Text: advice}, finding.PlanStep{Text: "Adapt this general example to your libraries:", Code: code})
 }

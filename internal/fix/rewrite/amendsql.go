@@ -221,7 +221,7 @@ func (q *SQL) NewValue(column string) (string, error) {
 		case placeholder != "" && placeholder[0] != '?':
 			return placeholder, nil
 		case placeholder == "?" && 0 < c.Param && c.Param <= len(q.args):
-			if arg := q.args[c.Param-1]; arg.expr == nil || edit.Plain(arg.expr) { // it can be evaluated twice
+			if arg := q.args[c.Param-1]; arg.expr == nil || edit.Plain(facts.WithoutConversions(q.site.Package, arg.expr)) { // it can be evaluated twice
 				return q.Bind(arg.text)
 			}
 		}

@@ -367,10 +367,7 @@ func (r *Route) isOn(pool varPath) bool {
 		return false
 	}
 	ownOrigin, otherOrigin := originOfPool(r.site.Package, own), originOfPool(r.site.Package, pool)
-	if facts.SharesPool(r.site) { // the user knows, unless the code keeps the two apart
-		return !ownOrigin.Distinct(otherOrigin)
-	}
-	return own.last() != pool.last() && ownOrigin.Same(otherOrigin)
+	return own.last() != pool.last() && ownOrigin.Same(otherOrigin) || facts.SharesPool(r.site, ownOrigin, otherOrigin)
 }
 
 // CheckHolder fails if r and a change find their pools in the same field of what may be two values. The

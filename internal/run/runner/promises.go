@@ -29,7 +29,7 @@ func checkPromises(ctx context.Context, cfg Config, j job, list []finding.Findin
 		}
 	}
 	for round := 0; round < limit.Rehearsals.Max() && len(open) > 0; round++ {
-		r := &rehearsal{entries: map[settingKey]string{}}
+		r := &rehearsal{entries: map[settingKey][]string{}}
 		open = slices.DeleteFunc(open, r.admit)
 		for f, reason := range r.run(ctx, cfg, j) {
 			withdrawPromise(f, reason)
@@ -41,7 +41,7 @@ func checkPromises(ctx context.Context, cfg Config, j job, list []finding.Findin
 type rehearsal struct {
 	findings []*finding.Finding
 	// entries holds the lines of settings that the routes add.
-	entries map[settingKey]string
+	entries map[settingKey][]string
 	// inboxDir is the directory of the inbox that some routes generate, or "".
 	inboxDir string
 }
@@ -51,23 +51,22 @@ type settingKey struct{ section, key string }
 
 // admit adds f to r and reports true, unless the route of f gives an entry of r another value.
 func (r *rehearsal) admit(f *finding.Finding) bool {
-	conflicts := func(need finding.Prerequisite) bool {
-		if need.Fact == nil {
-			return false
-		}
-		line, isSet := r.entries[settingKey{need.Fact.Section, need.Fact.Key}]
-		return isSet && line != need.Settings
-	}
-	if slices.ContainsFunc(f.FixRoute.Needs, conflicts) {
-		return false
-	}
+	entries, inboxDir := map[settingKey][]string{}, r.inboxDir
 	for _, need := range f.FixRoute.Needs {
 		if need.Fact == nil {
-			r.inboxDir = need.Dir
-		} else {
-			r.entries[settingKey{need.Fact.Section, need.Fact.Key}] = need.Settings
+			inboxDir = need.Dir
+			continue
+		}
+		key := settingKey{need.Fact.Section, need.Fact.Key}
+		entries[key] = append(entries[key], need.Settings)
+	}
+	for key, lines := range entries {
+		if others, isSet := r.entries[key]; isSet && !slices.Equal(others, lines) {
+			return false
 		}
 	}
+	maps.Copy(r.entries, entries)
+	r.inboxDir = inboxDir
 	r.findings = append(r.findings, f)
 	return true
 }
@@ -113,12 +112,11 @@ func isSameSite(a, b *finding.Finding) bool { return a.Name() == b.Name() && a.P
 func (r *rehearsal) configure(cfg Config, j job) (Config, error) {
 	out := Config{
 		Dir: ModuleRoot(j.dir), Patterns: []string{"./..."}, OneModule: true,
-		AnalyzeTests: cfg.AnalyzeTests, Tags: cfg.Tags, Tests: cfg.Tests, Env: cfg.Env, All: cfg.All, Overlay: map[string][]byte{},
+		AnalyzeTests: cfg.AnalyzeTests, Tags: cfg.Tags, Tests: cfg.Tests, Env: cfg.Env, All: cfg.All, Overlay: cfg.Overlay,
 		Enable: cfg.Enable, Also: cfg.Also, Disable: cfg.Disable, Doubtful: cfg.Doubtful, MoreSettings: cfg.MoreSettings,
 		SettingsFile: cfg.SettingsPath(j.configDir()), Repairs: OnlyFixes, KeepSources: true,
-		proposed: slices.Sorted(maps.Values(r.entries)),
+		proposed: slices.Concat(slices.SortedFunc(maps.Values(r.entries), slices.Compare)...),
 	}
-	maps.Copy(out.Overlay, cfg.Overlay)
 	if r.inboxDir == "" {
 		return out, nil
 	}
@@ -126,8 +124,7 @@ func (r *rehearsal) configure(cfg Config, j job) (Config, error) {
 	if err != nil {
 		return out, err
 	}
-	maps.Copy(out.Overlay, inbox.Overlay())
-	return out, nil
+	return out.withFiles(inbox.Overlay()), nil
 }
 
 // withdrawPromise leaves f with only its repair by hand, and the obstacle that its route would have met.

@@ -35,7 +35,7 @@ func (s *Bookings) handle(ctx context.Context, data []byte) error {
 	if err := json.Unmarshal(data, &e); err != nil {
 		return err
 	}
-	// The row exists, and its version is never NULL.
+	// The row exists. Its version is never NULL, and starts below that of the first message.
 	//example:begin assignstate:right
 	_, err := s.db.ExecContext(ctx, `UPDATE bookings SET status = $2, version = $3
 		WHERE id = $1 AND version < $3`, e.Order, e.Status, e.Version)
