@@ -73,9 +73,9 @@
 //     value, and several messages can address that row. "deliverylint -sites" gives the reason
 //     for each write that is not reported.
 //   - A Kafka key is assumed to identify the row. If no publisher shows the key, the messages
-//     are assumed to arrive in order, unless they carry a version that the write ignores. That
-//     holds for any column to which it copies their data. For a state, such as status, an
-//     ignored event time is reported too, and so are two topics that set it.
+//     are assumed to arrive in order. A write of a state, such as status, is still reported if
+//     it ignores the message's version or time, or if two topics set that state. A write of
+//     another column, such as an address, is reported only with -also assignstate/unvalidated.
 //   - State, version and time columns are recognized by name unless they are declared. The
 //     previous states that a guard allows are checked only against declared transitions.
 //   - In memory, any earlier test of the entity is taken for a guard, and the write is not checked.

@@ -1,7 +1,6 @@
 package assignstate
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -15,24 +14,16 @@ import (
 // This file decides when a consumer of Kafka is reported although the key of its messages is not known.
 // Most topics are keyed by their row, so the lack of a guard is not enough.
 
-// findDisorder returns evidence that a column which o sets can go back despite the order of a partition, or nil.
-//
-// A version shows that the sender numbers several states of the row, so it counts for any copy of the message's data.
-// Nearly every event has a time, also one that occurs once, so a time counts only for a state.
+// findDisorder returns evidence that a state which o sets can go back despite the order of a partition, or nil.
 func (r *rule) findDisorder(s *candidate, o *store.Overwrite) *evidence {
 	if r.p.HandlerIntent(s.chain.Path[0].Func.Symbol).Unordered { // the order is declared not to matter
 		return nil
 	}
-	var copied *evidence // a state describes the write better than its other columns
 	event := r.eventOf(s)
 	for i := range o.Sets {
 		set := &o.Sets[i]
 		c := &column{s, o, set, event, isState(set), fromMessage(set)}
-		if !c.state && !c.copied || verdict.FirstCase(c, r.columnExemption, r.soleOutcome).IsValid() {
-			continue
-		}
-		if !c.state {
-			copied = cmp.Or(copied, r.ignoredVersion(c))
+		if !c.state || verdict.FirstCase(c, r.columnExemption, r.soleOutcome).IsValid() {
 			continue
 		}
 		if field := r.ageOfMessage(c); field != "" {
@@ -42,7 +33,7 @@ func (r *rule) findDisorder(s *candidate, o *store.Overwrite) *evidence {
 			return &evidence{kind: severalTopics, set: set, topics: strings.Join(topics, " and ")}
 		}
 	}
-	return copied
+	return nil
 }
 
 // ageOfMessage returns the field that holds the time or version of the event, or "".
