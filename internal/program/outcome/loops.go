@@ -107,7 +107,8 @@ func (a *activation) keepsError(s *state, from, to int) bool {
 }
 
 // mayEndRetry reports whether a block leaves the loop of s.batch as a retry does once an attempt has succeeded.
-// That is in the middle of the round, or anywhere if the loop tests a flag, which its last round may have set:
+// That is in the middle of the round, or anywhere if the loop tests a flag, which its last round may have set.
+// A loop that takes elements from a list is a batch, whatever flag it tests:
 //
 //	for range 3 { if resp, err := client.Do(req); err == nil && resp.StatusCode == 200 { return nil } }
 //	for i := 0; i < 3 && !sent; i++ { ... }
@@ -121,11 +122,22 @@ func (a *activation) mayEndRetry(s *state, from int) bool {
 		return in.Op == code.Phi && a.blockAt(at) == head && in.Class() == code.Bool
 	}
 	for index := range a.blocks {
-		if a.leavesLoopBy(index, isFlag) {
+		if a.leavesLoopBy(index, isFlag) && !a.takesElements(head) {
 			return true
 		}
 	}
 	return a.countedLoop(from) == 0 && cfg.GraphOf(a.Func).Dominates(a.blockAt(s.frame.route), from)
+}
+
+// takesElements reports whether the loop with the given head iterates over a map, or indexes a list by a variable.
+func (fn *function) takesElements(head int) bool {
+	for at, in := range fn.instrs {
+		isIndexed := (in.Op == code.Index || in.Op == code.IndexAddr) && fn.instrs[in.Args[1]].Op != code.Number
+		if (isIndexed || in.Op == code.Next) && at < fn.size && cfg.InLoop(fn.Func, fn.blockAt(at), head) {
+			return true
+		}
+	}
+	return false
 }
 
 // retestsCounter reports whether a block tests the counter of a retry after another block has done so.
