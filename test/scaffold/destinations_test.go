@@ -45,16 +45,17 @@ func TestProgramsShareOutbox(t *testing.T) {
 		}},
 		"one exchange": {steps: []step{{"billing create a1", "x", ""}, {"orders relay a2", "x", "a1 a2"}}},
 		"two custom publishers": {steps: []step{
-			{"custom-billing create a1", "x", ""}, {"custom-orders relay b1", "y", "b1"}, {"custom-billing relay", "x", "a1"},
+			{"custom-billing stop a1", "x", ""}, {"custom-orders relay b1", "y", "b1"}, {"custom-billing relay", "x", "a1"},
 		}},
 		"one custom publisher keeps the order of a key": {steps: []step{
-			{"custom-billing create a1", "x", ""}, {"custom-orders relay a2", "x", ""},
+			{"custom-billing stop a1", "x", ""}, {"custom-orders relay a2", "x", ""},
 			{"custom-billing relay", "x", "a1"}, {"custom-orders relay", "x", "a2"},
 		}},
 		"a stated destination": {destination: "events", steps: []step{
-			{"custom-billing create a1", "x", ""}, {"custom-orders relay a2", "x", "a1 a2"},
+			{"custom-billing stop a1", "x", ""}, {"custom-orders relay a2", "x", "a1 a2"},
 		}},
-		"replicas":        {steps: []step{{"custom-orders create a1", "x", ""}, {"custom-orders relay a2", "x", "a1 a2"}}},
+		"replicas":        {steps: []step{{"custom-orders stop a1", "x", ""}, {"custom-orders relay a2", "x", "a1 a2"}}},
+		"shared wiring":   {steps: []step{{"custom-billing create a1 a2", "x", ""}, {"custom-orders relay", "x", "a1 a2"}}},
 		"one only stores": {steps: []step{{"custom-billing store a1 a2", "x", ""}, {"custom-orders relay", "x", "a1 a2"}}},
 	} {
 		t.Run(name, func(t *testing.T) {
