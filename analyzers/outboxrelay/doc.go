@@ -9,8 +9,7 @@
 //	}
 //	_, err := o.js.Publish(ctx, "orders.paid", payload) // a failure loses the event
 //
-// Instead, lock the waiting rows in a transaction, publish each one, and only then mark or
-// delete it:
+// Instead, lock each waiting row, publish it, and only then mark or delete it:
 //
 //	header := nats.Header{"outbox-id": {"orders/" + id}} // lets consumers tell a copy
 //	msg := &nats.Msg{Subject: "orders.paid", Data: payload, Header: header}
