@@ -248,7 +248,7 @@ var table = [count]struct {
 	PrintedValueNesting: {"printed-value-nesting", 6, NarrowsSearch, "nested values in the output of effects"},
 	FixFieldDepth:       {"fix-field-depth", 2, NarrowsSearch, "nested fields searched for the operand of a fix"},
 	HintedFunctions:     {"hinted-functions", 2000, NarrowsSearch, "analyzed functions of a module whose report shows the steps to a fix without -plan"},
-	Rehearsals:       {"rehearsals", 3, NarrowsSearch, "runs of -fix in memory that check the steps to fixes, if their settings contradict each other"},
+	Rehearsals:          {"rehearsals", 3, NarrowsSearch, "runs of -fix in memory that check the steps to fixes, if their settings contradict each other"},
 	SettingPath:         {"setting-path", 4, NarrowsSearch, "nested fields in a setting that the map looks up"},
 	PayloadDepth:        {"payload-depth", 3, NarrowsSearch, "nested fields that the map searches for the type of an event"},
 	ReviewCallees:       {"review-callees", 40, NarrowsSearch, "functions that review searches for the effects of one site"},
