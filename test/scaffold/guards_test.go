@@ -19,8 +19,8 @@ type guardedWrite struct {
 	settings      string
 }
 
-// TestGuards fixes each form of write, and executes the result. A message without a version or a time
-// must be applied, and a late one must be skipped both before and after it.
+// TestGuards fixes each form of write, and executes the result. A late message must be skipped,
+// also if its version or time is zero.
 func TestGuards(t *testing.T) {
 	t.Parallel()
 	const (
@@ -96,11 +96,11 @@ func (w guardedWrite) check(t *testing.T) {
 	migrate(t, db, dir)
 	_, err := db.Exec("INSERT INTO products (id, price) VALUES ('p', 0)")
 	must(t, err)
-	const missing = 0
-	for price, step := range []struct{ day, want int }{{2, 0}, {1, 0}, {missing, 2}, {1, 2}, {2, 4}, {3, 5}} {
+	const zero = 0
+	for price, step := range []struct{ day, want int }{{2, 0}, {1, 0}, {zero, 0}, {1, 0}, {2, 4}, {3, 5}} {
 		// The versions need 64 bits.
 		order := fmt.Sprintf(`, "Version": 170000000000%d, "OccurredAt": "2024-01-0%[1]dT00:00:00Z"`, step.day)
-		if step.day == missing {
+		if step.day == zero {
 			order = ""
 		}
 		run(t, dir, nil, "./service", dsn, fmt.Sprintf(`{"ProductID": "p", "Price": %d%s}`, price, order))
