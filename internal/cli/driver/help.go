@@ -86,7 +86,8 @@ Rules (deliverylint explain lists them):
 
 Coverage (a site is a place that a rule checks):
   -unknown          list the places that the summary counts as not checked, and
-                    what to do; with -full or -strict, list each unknown site
+                    what to do; with -full, -strict, -enable or -also, list
+                    each unknown site
   -strict           exit with 1 if a site is unknown, a repair is not proven,
                     or a changed file is not compared
 

@@ -137,8 +137,11 @@ func printTurnedOff(w io.Writer, opts options, out *deliverylint.Report) {
 func (o *options) wantsTotals() bool { return o.listsAllUnknown() || o.sites || o.stats }
 
 // listsAllUnknown reports whether -unknown lists each unknown site, and not only those that the summary counts.
-// -strict fails on any of them.
-func (o *options) listsAllUnknown() bool { return o.unknown && (o.full || o.strict) }
+// -strict fails on any of them, and a user who names a rule wants to see all that it has left open.
+func (o *options) listsAllUnknown() bool {
+	namesRules := len(o.Enable) > 0 || len(o.Also) > 0
+	return o.unknown && (o.full || o.strict || namesRules)
+}
 
 // omitsFindings reports whether the text on standard output leaves out the findings, as -unknown does by itself.
 func (o *options) omitsFindings() bool {
