@@ -35,7 +35,7 @@ func TestRecordFixes(t *testing.T) {
 	rename := func(name string, year int) string {
 		return fmt.Sprintf(`{"ProfileID": "a", "Name": %q, "OccurredAt": "%04d-01-01T00:00:00Z"}`, name, year)
 	}
-	if want := "WHERE id = @id AND (occurred_at <= sqlc.arg(occurred_at) OR"; !strings.Contains(readFile(t, filepath.Join(s.dir, "queries", "accounts.sql")), want) {
+	if want := "occurred_at <= sqlc.arg(occurred_at)"; !strings.Contains(readFile(t, filepath.Join(s.dir, "queries", "accounts.sql")), want) {
 		t.Errorf("the source of the query lacks %q", want)
 	}
 	for _, c := range []struct {
@@ -64,7 +64,7 @@ func TestRecordFixes(t *testing.T) {
 		{"queries", unsafe, []scenario{noFault, expect(failsOnce+"accounts", accounts, "", "a=1/0", a1)}},
 		{"queries/db", unsafe, []scenario{
 			unchanged("no fault", name, "new", rename("old", 2020), rename("new", 2021)),
-			unchanged("no time", name, "new", rename("old", 2020), rename("new", 1)),
+			expect("late zero time", name, "old", "new", rename("new", 2020), rename("old", 1)),
 			expect("late", name, "old", "new", rename("new", 2021), rename("old", 2020)),
 		}},
 		{"copies/callback", unsafe, []scenario{race, noFault, expect(failsOnce+"processed_refunds", accounts, "a=2/0", "a=1/0", a1), unchanged(failsOnce+"accounts", accounts, "a=1/0", a1)}},

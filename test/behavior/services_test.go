@@ -34,10 +34,11 @@ var unfixed = map[string][]bugKind{
 	"crowdfund": {dualWrite, lateMessage}, // a relay has no place to stop, and gorm builds the statement
 	"fleet":     {dualWrite, lateMessage}, // as in campus, and the entity has no version
 	"hotel":     {dualWrite, lateMessage}, // the publisher opens a channel, and gorm's Update sets a single column
-	"library":   {dualWrite, duplicate},   // as in hotel, and the only ID is one that the module's own producer does not set
 	"metering":  {lateMessage},            // sqlc generates the statement
 	"payroll":   {dualWrite, lateMessage}, // as in campus and metering
-	"warehouse": {dualWrite, duplicate},   // as in library
+	"warehouse": {dualWrite, duplicate},   // as in hotel, and the only ID is one that the module's own producer does not set
+
+	"library": {dualWrite, duplicate, lateMessage}, // as in warehouse, and the column of the event's time starts at now()
 }
 
 // A script is the file scenario.json of a service. See testdata/services/README.md.

@@ -12,7 +12,7 @@ CREATE TABLE lots (
 CREATE TABLE gates (
     id text PRIMARY KEY,
     mode text NOT NULL,
-    reported_at timestamptz NOT NULL DEFAULT now()
+    reported_at timestamptz NOT NULL DEFAULT 'epoch'
 );
 
 CREATE TABLE consumed (
