@@ -33,7 +33,7 @@ func TestVersionGuards(t *testing.T) {
 		program string
 		n       int
 	}
-	for _, table := range []string{"boxes", "crates", "drums", "pallets", "sacks", "vans"} {
+	for _, table := range []string{"bins", "crates", "drums", "pallets", "sacks", "vans"} {
 		for _, c := range []struct {
 			name       string
 			deliveries []delivery
@@ -46,7 +46,7 @@ func TestVersionGuards(t *testing.T) {
 			{"late second message", []delivery{{after, 0}, {after, 2}, {after, 1}}, "change 2"},
 			{"row from before the fix", []delivery{{before, 2}, {after, 0}}, "change 2"},
 		} {
-			if table == "boxes" && c.name == "row from before the fix" { // that row has no version to compare
+			if table == "bins" && c.name == "row from before the fix" { // that row has no version to compare
 				continue
 			}
 			for first := range 2 {

@@ -18,7 +18,7 @@ var (
 	orm *gorm.DB
 )
 
-type BoxUpdated struct {
+type BinUpdated struct {
 	ID, Status string
 	Version    int64 `json:",omitempty"`
 }
@@ -26,8 +26,8 @@ type BoxUpdated struct {
 // The table has no column for the version.
 //
 //deliverylint:handler ack=return on-error=redeliver message=0
-func onBox(e BoxUpdated) error {
-	_, err := db.Exec("UPDATE boxes SET status = $2 WHERE id = $1", e.ID, e.Status)
+func onBin(e BinUpdated) error {
+	_, err := db.Exec("UPDATE bins SET status = $2 WHERE id = $1", e.ID, e.Status)
 	return err
 }
 
@@ -122,7 +122,7 @@ func main() {
 		log.Fatal(err)
 	}
 	handlers := map[string]func(string) error{
-		"boxes": decoding(onBox), "crates": decoding(onCrate), "drums": decoding(onDrum),
+		"bins": decoding(onBin), "crates": decoding(onCrate), "drums": decoding(onDrum),
 		"pallets": decoding(onPallet), "sacks": decoding(onSack), "vans": decoding(onVan),
 	}
 	for _, message := range os.Args[3:] {
