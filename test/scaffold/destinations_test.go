@@ -89,7 +89,8 @@ func takeBodies(t *testing.T, ch *amqp.Channel, queue string) string {
 	var bodies []string
 	for {
 		d, ok, err := ch.Get(queue, true)
-		if must(t, err); !ok {
+		must(t, err)
+		if !ok {
 			return strings.Join(bodies, " ")
 		}
 		if bodies = append(bodies, string(d.Body)); len(d.Headers) > 0 {

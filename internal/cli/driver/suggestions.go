@@ -26,7 +26,8 @@ func (o *options) suggest(ctx context.Context, list []deliverylint.Finding, star
 	}
 	var err error
 	if base := cmp.Or(o.Compare, o.NewFrom); base != "" {
-		if s.Diff, err = changes.Since(ctx, o.Dir, o.Env, base); err != nil {
+		s.Diff, err = changes.Since(ctx, o.Dir, o.Env, base)
+		if err != nil {
 			return s, err
 		}
 	}
