@@ -15,27 +15,27 @@ import (
 
 // mayImport lists the internal packages that each folder may import. A folder without an entry is a server.
 var mayImport = map[string][]string{
-	"internal/scratch":       {},
-	"internal/temporary":     {"scratch"},
-	"internal/ageing":        {},
-	"internal/statement":     {"step"},
-	"internal/closed":        {},
-	"internal/command":       {"scratch", "closed"},
-	"internal/result":        {},
-	"internal/source":        {},
-	"internal/step":          {},
-	"internal/migration":     {},
-	"internal/step/steptest": {"step"},
-	"internal/fault":         {"step"},
-	"internal/plan":          {"step", "fault"},
-	"internal/idle":          {"step", "fault", "result"},
-	"internal/judge":         {"step", "fault", "result", "plan"},
-	"internal/engine":        {"step", "fault", "result", "plan", "idle", "judge", "command", "closed"},
-	".":                      {"step", "result", "plan", "judge", "engine", "postgres", "web", "closed", "source", "command", "migration"},
+	"internal/scratch":   {},
+	"internal/temporary": {"scratch"},
+	"internal/timeshift": {},
+	"internal/statement": {"op"},
+	"internal/sandbox":   {},
+	"internal/command":   {"scratch", "sandbox"},
+	"internal/state":     {},
+	"internal/source":    {},
+	"internal/op":        {},
+	"internal/migration": {},
+	"internal/op/optest": {"op"},
+	"internal/fault":     {"op"},
+	"internal/plan":      {"op", "fault"},
+	"internal/idle":      {"op", "fault", "state"},
+	"internal/judge":     {"op", "fault", "state", "plan"},
+	"internal/engine":    {"op", "fault", "state", "plan", "idle", "judge", "command", "sandbox"},
+	".":                  {"op", "state", "plan", "judge", "engine", "postgres", "web", "sandbox", "source", "command", "migration"},
 }
 
 // forServers lists the internal packages that a server may import.
-var forServers = []string{"step", "result", "scratch", "command", "temporary", "ageing", "statement"}
+var forServers = []string{"op", "state", "scratch", "command", "temporary", "timeshift", "statement"}
 
 var (
 	pure = []string{"internal/fault", "internal/plan", "internal/idle", "internal/judge"}

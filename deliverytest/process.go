@@ -9,10 +9,10 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/closed"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/engine"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/sandbox"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/source"
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/web"
 )
 
@@ -20,18 +20,18 @@ import (
 type Process struct {
 	handle
 	process  *engine.Process
-	database *step.Database
+	database *op.Database
 	sources  *source.Index
 	// hosts holds the product for each host that any process of the test serves.
 	hosts *sync.Map
 }
 
 // handle lets Process embed a handle without exporting a field.
-type handle = step.Handle
+type handle = op.Handle
 
 // URL returns the address of the run's database. Only this process may use it. For PostgreSQL,
 // it has the form postgres://USER:PASSWORD@127.0.0.1:PORT/NAME?sslmode=disable.
-func (p *Process) URL() string { return p.database.URL(p.process.Attach(&p.database.Product)) }
+func (p *Process) URL() string { return p.database.URL(p.process.Attach(&p.database.Backend)) }
 
 // Cleanup registers a function to call when the process has ended, such as one that closes its pool.
 func (p *Process) Cleanup(f func()) { p.process.Cleanup(f) }
@@ -63,7 +63,7 @@ func (p *Process) Publish(topic string, body any) error {
 func (p *Process) Step(name string, call func() error) error {
 	p.sources.AddCall(name)
 	server, _, _ := strings.Cut(name, " ")
-	return p.process.Step(step.Step{Server: server, Name: name, Text: name}, call)
+	return p.process.Wrap(op.Operation{Server: server, Name: name, Text: name}, call)
 }
 
 // Serve lets handler answer the HTTP requests to another service. Call it in Start. It returns
@@ -79,13 +79,13 @@ func (p *Process) Step(name string, call func() error) error {
 //
 // A new process gets a new handler, so keep any data of that in a [State].
 func (p *Process) Serve(host string, handler http.Handler) (url string) {
-	address, err := closed.Parse(host)
+	address, err := sandbox.Parse(host)
 	if err != nil || address.IsPath() || handler == nil {
 		p.process.Refuse(fmt.Sprintf("Serve(%q) needs a host of the form HOST or HOST:PORT, and a handler", host))
 		return "http://127.0.0.1:0"
 	}
-	product, _ := p.hosts.LoadOrStore(address, web.NewProduct(address.String(), p.sources.IsWord))
-	client, addr := p.process.Attach(product.(*step.Product))
+	product, _ := p.hosts.LoadOrStore(address, web.NewBackend(address.String(), p.sources.IsWord))
+	client, addr := p.process.Attach(product.(*op.Backend))
 	if client != nil {
 		web.Handle(p.process, client, handler)
 	}

@@ -15,7 +15,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/engine"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/plan"
-	"github.com/deliverylint/deliverylint/deliverytest/internal/result"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
 // This file compares the undisturbed result with the recorded one.
@@ -32,7 +32,7 @@ var (
 )
 
 // claimFile returns the name of the recorded file for a question of t, relative to its package.
-func claimFile(t *testing.T, q plan.Question) (string, error) {
+func claimFile(t *testing.T, q plan.Method) (string, error) {
 	name := filepath.Join("testdata", "deliverytest", notInFileName.ReplaceAllString(t.Name(), "_")+"."+string(q)+".json")
 	if _, isTaken := filesInUse.LoadOrStore(name, true); isTaken {
 		return "", fmt.Errorf("a second call of %s would have the same recorded file; put each into a subtest of its own", q)
@@ -43,7 +43,7 @@ func claimFile(t *testing.T, q plan.Question) (string, error) {
 
 // compareWithFile returns an error unless the file has the undisturbed result. If the environment asks for it, it writes the file.
 func compareWithFile(t *testing.T, test *engine.Test, name string) (note string, err error) {
-	final, recorder := test.Result(), test.Recorder()
+	final, recorder := test.FinalState(), test.Recorder()
 	recorded, err := readFile(name)
 	if isRecording() {
 		return record(test, name, recorded)
@@ -71,15 +71,15 @@ func compareWithFile(t *testing.T, test *engine.Test, name string) (note string,
 }
 
 // record writes the file, unless earlier says the same. That is nil if there is none that can be read.
-func record(test *engine.Test, name string, earlier *result.File) (note string, err error) {
+func record(test *engine.Test, name string, earlier *state.GoldenFile) (note string, err error) {
 	path := filepath.Join(packageDir, name)
 	if err := errors.Join(test.LearnSetup(), os.MkdirAll(filepath.Dir(path), 0o777)); err != nil {
 		return "", err
 	}
-	file := test.Recorder().Record(test.Result())
-	var differences []result.Difference
+	file := test.Recorder().Record(test.FinalState())
+	var differences []state.Difference
 	if earlier != nil {
-		differences = test.Recorder().Diff(earlier, test.Result())
+		differences = test.Recorder().Diff(earlier, test.FinalState())
 	}
 	switch isCI := !slices.Contains([]string{"", "0", "false"}, strings.ToLower(os.Getenv("CI"))); {
 	case len(differences) > 0 && isCI:
@@ -93,28 +93,28 @@ func record(test *engine.Test, name string, earlier *result.File) (note string, 
 }
 
 // describeChanges lists the differences from a recorded file.
-func describeChanges(differences []result.Difference) string {
+func describeChanges(differences []state.Difference) string {
 	var texts []string
 	for _, d := range differences {
 		texts = append(texts, d.Text)
 	}
 	text := strings.Join(texts, "\nand ")
-	if slices.ContainsFunc(differences, result.Difference.IsIdentity) {
+	if slices.ContainsFunc(differences, state.Difference.IsIdentity) {
 		text += "\nA key or an ID has changed. That is often a bug: old and new messages no longer count as duplicates, or no longer stay in order"
 	}
 	return text
 }
 
-func readFile(name string) (*result.File, error) {
+func readFile(name string) (*state.GoldenFile, error) {
 	data, err := os.ReadFile(filepath.Join(packageDir, name))
 	if err != nil {
 		return nil, err
 	}
-	return result.Decode(name, data)
+	return state.Decode(name, data)
 }
 
 // hasRecordedMessages reports whether the named file shows a publish. Its errors are reported later.
-func hasRecordedMessages(name string, ignored result.Filter) bool {
+func hasRecordedMessages(name string, ignored state.Filter) bool {
 	recorded, err := readFile(name)
 	return err == nil && !isRecording() && recorded.HasMessages(ignored)
 }

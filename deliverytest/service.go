@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/judge"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/plan"
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
 )
 
 // A Handler handles one message or request. It returns nil if the service would
@@ -27,7 +27,7 @@ import (
 type Handler[M any] func(ctx context.Context, message M) error
 
 // A Database is a kind of SQL server, such as mysqltest.Database.
-type Database func() *step.Database
+type Database func() *op.Database
 
 // A Service says how to build the code under test, whose messages have the type M.
 type Service[M any] struct {

@@ -14,16 +14,16 @@ import (
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/engine"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/judge"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/plan"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/postgres"
-	"github.com/deliverylint/deliverylint/deliverytest/internal/result"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/source"
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
 // This file runs one test, and makes a subtest of each trial.
 
-func (s Service[M]) test(t *testing.T, q plan.Question, messages []M) {
+func (s Service[M]) test(t *testing.T, q plan.Method, messages []M) {
 	t.Helper()
 	if testing.Short() {
 		t.Skip("deliverytest needs a database, and is skipped with -short")
@@ -52,7 +52,7 @@ func (s Service[M]) test(t *testing.T, q plan.Question, messages []M) {
 	if err != nil {
 		t.Fatal(test.Hide(err.Error()))
 	}
-	if !judgeAll(t, test, &judge.Judge{Question: q, Accepted: s.accepted, AcksEarly: test.AcksEarly, Locate: sources.Locate}, trials) {
+	if !judgeAll(t, test, &judge.Judge{Method: q, Accepted: s.accepted, AcksEarly: test.AcksEarly, Locate: sources.Locate}, trials) {
 		return
 	}
 	var note string
@@ -68,15 +68,15 @@ func (s Service[M]) test(t *testing.T, q plan.Question, messages []M) {
 	}
 }
 
-func (s Service[M]) validate(q plan.Question, messages int) error {
+func (s Service[M]) validate(q plan.Method, messages int) error {
 	for _, pattern := range slices.Concat(s.Ignore, s.DeadLetters, s.StopAt) {
 		if _, err := path.Match(pattern, ""); err != nil {
 			return fmt.Errorf("the pattern %q is not valid", pattern)
 		}
 	}
 	for _, pattern := range s.StopAt {
-		if !strings.HasPrefix(pattern, result.Topic) {
-			return fmt.Errorf("the pattern %q in StopAt must name a topic, as in %q", pattern, result.Topic+pattern)
+		if !strings.HasPrefix(pattern, state.TopicPrefix) {
+			return fmt.Errorf("the pattern %q in StopAt must name a topic, as in %q", pattern, state.TopicPrefix+pattern)
 		}
 	}
 	for _, a := range s.accepted {
@@ -102,17 +102,17 @@ func (s Service[M]) validate(q plan.Question, messages int) error {
 }
 
 // spec hides the type of the messages from the engine.
-func (s Service[M]) spec(q plan.Question, messages []M, database *step.Database, sources *source.Index) *engine.Spec {
+func (s Service[M]) spec(q plan.Method, messages []M, database *op.Database, sources *source.Index) *engine.Spec {
 	spec := &engine.Spec{
-		Question: q, Ignore: s.Ignore, DeadLetters: s.DeadLetters, StopAt: s.StopAt, Timeout: s.Timeout, Attempts: s.Attempts,
-		Database: &database.Product, Password: database.Password, OnBuild: sources.AddProgram, IsWord: sources.IsWord,
+		Method: q, Ignore: s.Ignore, DeadLetters: s.DeadLetters, StopAt: s.StopAt, Timeout: s.Timeout, Attempts: s.Attempts,
+		Database: &database.Backend, Password: database.Password, OnBuild: sources.AddProgram, IsWord: sources.IsWord,
 	}
 	for _, m := range messages {
-		spec.Messages = append(spec.Messages, result.Describe(m))
+		spec.Messages = append(spec.Messages, state.Describe(m))
 	}
 	hosts := new(sync.Map)
 	spec.Start = func(p *engine.Process) (engine.Handler, error) {
-		handle, err := s.Start(&Process{step.NewHandle(p), p, database, sources, hosts})
+		handle, err := s.Start(&Process{op.NewHandle(p), p, database, sources, hosts})
 		if err != nil || handle == nil {
 			return nil, err
 		}
@@ -122,7 +122,7 @@ func (s Service[M]) spec(q plan.Question, messages []M, database *step.Database,
 		return spec
 	}
 	spec.Setup = func(p *engine.Process) error {
-		client, addr := p.Attach(&database.Product)
+		client, addr := p.Attach(&database.Backend)
 		if client == nil { // the run has ended with the reason
 			return nil
 		}
@@ -139,20 +139,20 @@ func (s Service[M]) spec(q plan.Question, messages []M, database *step.Database,
 
 // judgeAll makes a subtest of each trial, and then tells the causes of their failures. It reports whether the test can go on.
 // The subtests run in turn, so that the output has a fixed order.
-func judgeAll(t *testing.T, test *engine.Test, j *judge.Judge, trials []*plan.Trial) bool {
+func judgeAll(t *testing.T, test *engine.Test, j *judge.Judge, trials []*plan.Scenario) bool {
 	t.Helper()
 	judged, isMisuse := 0, false
-	for _, trial := range trials {
+	for _, scenario := range trials {
 		var v judge.Verdict
-		t.Run(trial.Name(), func(t *testing.T) {
+		t.Run(scenario.Name(), func(t *testing.T) {
 			t.Helper()
 			judged++
-			if o, err := test.Outcome(trial); err != nil {
+			if o, err := test.Outcome(scenario); err != nil {
 				v = judge.Verdict{IsMisuse: true, Failure: err.Error()}
 			} else if o == nil {
-				t.Log("the service does not try again, so see its " + trial.Shorter.Label())
+				t.Log("the service does not try again, so see its " + scenario.Shorter.Label())
 			} else {
-				v = j.Decide(trial, o, pattern(t))
+				v = j.Decide(scenario, o, pattern(t))
 			}
 			if logNotes(t, v.Accepted...); v.Failure != "" {
 				t.Error(test.Hide(v.Failure))

@@ -11,15 +11,15 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
-var _ step.Consumer = (*client)(nil)
+var _ op.Consumer = (*client)(nil)
 
 // A client is what one process has done on a server.
 type client struct {
 	*server
-	gate step.Gate
+	gate op.Gate
 	addr *net.TCPAddr
 
 	// The fields below are guarded by server.mu.
@@ -40,12 +40,12 @@ func (c *client) IsSubscribed() bool {
 	return len(c.fetched) > 0
 }
 
-var _ step.Subscriber = (*client)(nil)
+var _ op.Subscriber = (*client)(nil)
 
-func (c *client) Unfed() []string {
+func (c *client) UnusedSubscriptions() []string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return slices.DeleteFunc(slices.Sorted(maps.Keys(c.fetched)), func(topic string) bool { return c.ends[topic] > 0 || step.IsForFailures(topic) })
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(c.fetched)), func(topic string) bool { return c.ends[topic] > 0 || op.IsForFailures(topic) })
 }
 
 // missing waits until the process reads a topic. A consumer without a group may otherwise start after its message.
@@ -84,8 +84,8 @@ func (c *client) send(m Message, body string) error {
 	return nil
 }
 
-// Unsettled looks at the messages of the test, and at those that the service sends to itself.
-func (c *client) Unsettled() (string, error) {
+// Unacknowledged looks at the messages of the test, and at those that the service sends to itself.
+func (c *client) Unacknowledged() (string, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, topic := range slices.Sorted(maps.Keys(c.ends)) {

@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
 // This file follows the requests of a consumer.
@@ -78,7 +78,7 @@ func (c *client) name(x *exchange, request *kmsg.JoinGroupRequest) ([]byte, erro
 	return nil, err
 }
 
-var _ step.Rebalancer = (*client)(nil)
+var _ op.Rebalancer = (*client)(nil)
 
 func (c *client) Rebalance() {
 	c.mu.Lock()
@@ -135,11 +135,11 @@ func (c *client) commit(x *exchange, request *kmsg.OffsetCommitRequest) ([]byte,
 		}
 	}
 	c.mu.Unlock()
-	if isAck && !step.Acknowledge(c.gate, "commits the offset", "") {
+	if isAck && !op.Acknowledge(c.gate, "commits the offset", "") {
 		return nil, net.ErrClosed
 	}
 	for _, topic := range own {
-		if !step.Acknowledge(c.gate, "commits the offset in "+topic, topic) {
+		if !op.Acknowledge(c.gate, "commits the offset in "+topic, topic) {
 			return nil, net.ErrClosed
 		}
 	}

@@ -10,10 +10,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/kversion"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
-func openServer(t *testing.T) step.Server {
+func openServer(t *testing.T) op.Server {
 	s, err := open()
 	if err != nil {
 		t.Fatal(err)
@@ -27,7 +27,7 @@ func TestCrashWhileJoining(t *testing.T) {
 	const timeouts = 30 * time.Second
 	s, versions := openServer(t), kversion.Stable()
 	versions.SetMaxKeyVersion(kmsg.JoinGroup.Int16(), 1)
-	join := func(l *step.Link) (*kmsg.JoinGroupResponse, error) {
+	join := func(l *op.Link) (*kmsg.JoinGroupResponse, error) {
 		c, err := kgo.NewClient(kgo.SeedBrokers(l.Addr()), kgo.MaxVersions(versions), kgo.RequestRetries(0))
 		if err != nil {
 			return nil, err
@@ -39,7 +39,7 @@ func TestCrashWhileJoining(t *testing.T) {
 		return r.RequestWith(context.Background(), c)
 	}
 	for began, restarts := time.Now(), 0; restarts < 5; restarts++ {
-		l, err := step.Listen(s, nil)
+		l, err := op.Listen(s, nil)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -66,7 +66,7 @@ func TestUnfed(t *testing.T) {
 	for _, topic := range topics {
 		c.noteFetch(&kmsg.FetchRequest{Topics: []kmsg.FetchRequestTopic{{Topic: topic, Partitions: make([]kmsg.FetchRequestTopicPartition, 1)}}})
 	}
-	if err := c.send(Message{Topic: "credits"}, ""); err != nil || !slices.Equal(c.Unfed(), []string{"debits"}) {
-		t.Errorf("got %q, %v", c.Unfed(), err)
+	if err := c.send(Message{Topic: "credits"}, ""); err != nil || !slices.Equal(c.UnusedSubscriptions(), []string{"debits"}) {
+		t.Errorf("got %q, %v", c.UnusedSubscriptions(), err)
 	}
 }

@@ -8,7 +8,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
 // This file keeps the records for a topic in StopAt from its consumers.
@@ -82,9 +82,9 @@ func (c *client) divert(request *kmsg.ProduceRequest, publishes []*publish) (res
 	}, nil
 }
 
-var _ step.Echoer = (*client)(nil)
+var _ op.SelfConsumer = (*client)(nil)
 
-func (c *client) Echoes() (topics []string) {
+func (c *client) OwnTopics() (topics []string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for at := range c.isStored {

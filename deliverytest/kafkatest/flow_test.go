@@ -11,26 +11,26 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
 // A stopper is a gate that stops the topic tasks, and keeps the first answer from its client. It counts what is stored.
 type stopper struct {
-	step.Gate
+	op.Gate
 	answers, stored atomic.Int32
 }
 
 func (*stopper) StopsAt(topic string) bool { return topic == "tasks" }
 
-func (g *stopper) Before(step.Step) (step.Verdict, step.After) {
-	return step.Pass, func(a step.Answer) step.Verdict {
-		if a.Outcome == step.Stored {
+func (g *stopper) Before(op.Operation) (op.Verdict, op.After) {
+	return op.Pass, func(response op.Response) op.Verdict {
+		if response.Outcome == op.Stored {
 			g.stored.Add(1)
 		}
 		if g.answers.Add(1) == 1 {
-			return step.Fail
+			return op.Fail
 		}
-		return step.Pass
+		return op.Pass
 	}
 }
 
@@ -39,7 +39,7 @@ func TestStoppedRecords(t *testing.T) {
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
 	g := new(stopper)
-	l, err := step.Listen(openServer(t), g)
+	l, err := op.Listen(openServer(t), g)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -20,18 +20,18 @@ import (
 	"context"
 
 	"github.com/deliverylint/deliverylint/deliverytest"
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
-var product = &step.Product{Name: "Kafka", Port: 9092, Open: open}
+var backend = &op.Backend{Name: "Kafka", Port: 9092, Open: open}
 
 // Addr returns the address of the broker for p, in the form 127.0.0.1:PORT. Call it in Start.
 //
 // It creates the given topics. Others are created when a client asks for them,
 // but the Writer of kafka-go does not ask, so list those that it writes to.
 func Addr(p *deliverytest.Process, topics ...string) string {
-	host := step.HostOf(p)
-	c, addr := host.Attach(product)
+	host := op.HostOf(p)
+	c, addr := host.Attach(backend)
 	if c != nil {
 		if err := c.(*client).createTopics(topics); err != nil {
 			host.Refuse(err.Error())
@@ -52,10 +52,10 @@ type Message struct {
 // Sender returns the handler for a program that consumes from Kafka. Call it in Start.
 // The handler waits until the program reads the topic, and then produces the message.
 func Sender(p *deliverytest.Process) deliverytest.Handler[Message] {
-	host := step.HostOf(p)
-	c, _ := host.Attach(product)
+	host := op.HostOf(p)
+	c, _ := host.Attach(backend)
 	return func(ctx context.Context, m Message) error {
-		return host.Send(step.Delivery{
+		return host.Send(op.Delivery{
 			Topic: m.Topic, Log: m.Topic, Key: m.Key, Body: m.Body,
 			Missing: func() (string, error) { return c.(*client).missing(m.Topic) },
 			Try:     func(body string) (string, error) { return "", c.(*client).send(m, body) },

@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
 // This file makes a step of each record in a request. How a client batches them depends on time,
@@ -16,9 +16,9 @@ import (
 
 // A publish is a record of a request.
 type publish struct {
-	step.Message
-	after   step.After
-	outcome step.Outcome
+	op.Message
+	after   op.After
+	outcome op.Outcome
 	// isStopped reports whether its topic is in StopAt.
 	isStopped bool
 }
@@ -30,29 +30,29 @@ func (c *client) produce(x *exchange, request *kmsg.ProduceRequest) ([]byte, err
 		return nil, err
 	}
 	acks := request.Acks
-	risk := map[int16]step.Risk{0: step.Unconfirmed, 1: step.Transient}[acks] // with 1, only the leader has it
-	verdict := step.Pass
-	for i := 0; i < len(publishes) && verdict == step.Pass; i++ {
-		verdict, publishes[i].after = c.gate.Before(step.Publishing(publishes[i].Message, risk))
+	risk := map[int16]op.Risk{0: op.Unconfirmed, 1: op.Transient}[acks] // with 1, only the leader has it
+	verdict := op.Pass
+	for i := 0; i < len(publishes) && verdict == op.Pass; i++ {
+		verdict, publishes[i].after = c.gate.Before(op.Publishing(publishes[i].Message, risk))
 	}
 	var answer []byte
-	if verdict == step.Pass {
+	if verdict == op.Pass {
 		if acks == 0 { // the test needs to know when it is stored
 			request.Acks = 1
 		}
 		answer, err = c.store(x, request, publishes)
 	}
 	for _, p := range publishes {
-		if p.after != nil && p.after(step.Answer{Outcome: p.outcome}) != step.Pass {
-			verdict = step.Cut
+		if p.after != nil && p.after(op.Response{Outcome: p.outcome}) != op.Pass {
+			verdict = op.Cut
 		}
 	}
 	switch verdict {
-	case step.Cut:
+	case op.Cut:
 		return nil, net.ErrClosed
-	case step.Fail:
+	case op.Fail:
 		answer = pretend(x, request, kerr.UnknownServerError.Code) // no client retries this, so it reaches the service
-	case step.Lose, step.Misroute:
+	case op.Lose, op.Misroute:
 		answer = pretend(x, request, 0)
 	}
 	if acks == 0 {
@@ -86,12 +86,12 @@ func (c *client) decode(request *kmsg.ProduceRequest) (publishes []*publish, err
 				return nil, fmt.Errorf("%s: %w", topic, batch.Err)
 			}
 			for _, record := range batch.Records {
-				var headers []step.Header
+				var headers []op.Header
 				for _, h := range record.Headers {
-					headers = append(headers, step.Header{Name: h.Key, Value: string(h.Value)})
+					headers = append(headers, op.Header{Name: h.Key, Value: string(h.Value)})
 				}
-				m := step.Message{Topic: topic, Key: string(record.Key), Body: record.Value}.WithHeaders(headers)
-				publishes = append(publishes, &publish{Message: m, isStopped: step.Stops(c.gate, topic)})
+				m := op.Message{Topic: topic, Key: string(record.Key), Body: record.Value}.WithHeaders(headers)
+				publishes = append(publishes, &publish{Message: m, isStopped: op.Stops(c.gate, topic)})
 			}
 		}
 	}
@@ -112,7 +112,7 @@ func (c *client) noteStored(response *kmsg.ProduceResponse, publishes []*publish
 				}
 				// An idempotent producer that tries again is told the offsets of its first attempt.
 				if at := (position{topic, offset}); !c.isStored[at] {
-					p.outcome, c.isStored[at] = step.Stored, true
+					p.outcome, c.isStored[at] = op.Stored, true
 				}
 				if offset++; !p.isStopped {
 					c.ends[topic] = max(c.ends[topic], offset)

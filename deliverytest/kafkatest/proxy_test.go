@@ -6,13 +6,13 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step/steptest"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op/optest"
 )
 
 func TestProxy(t *testing.T) {
-	err := steptest.TestProxy(product, steptest.Probe{
-		Write: func(c step.Client, addr string) error {
+	err := optest.TestProxy(backend, optest.Probe{
+		Write: func(c op.Client, addr string) error {
 			if err := c.(*client).createTopics([]string{"t"}); err != nil {
 				return err
 			}
@@ -23,7 +23,7 @@ func TestProxy(t *testing.T) {
 			defer producer.Close()
 			return producer.ProduceSync(context.Background(), &kgo.Record{Topic: "t"}).FirstErr()
 		},
-		Count: func(c step.Client, _ string) (int, error) {
+		Count: func(c op.Client, _ string) (int, error) {
 			// The offset of a further record is the number of those before it.
 			record, err := c.(*client).admin.ProduceSync(context.Background(), &kgo.Record{Topic: "t"}).First()
 			return int(record.Offset), err

@@ -14,7 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
 // patience limits each request of the test itself.
@@ -47,7 +47,7 @@ type position struct {
 	offset int64
 }
 
-func open() (step.Server, error) {
+func open() (op.Server, error) {
 	s := &server{
 		door: &door{conns: make(chan net.Conn), closed: make(chan struct{})},
 		ends: map[string]int64{}, isFed: map[string]bool{}, isStored: map[position]bool{},
@@ -69,7 +69,7 @@ func open() (step.Server, error) {
 	return s, nil
 }
 
-func (s *server) Connect(gate step.Gate, addr *net.TCPAddr) step.Client {
+func (s *server) Connect(gate op.Gate, addr *net.TCPAddr) op.Client {
 	return &client{server: s, gate: gate, addr: addr, fetched: map[string]int64{}, members: map[member]bool{}, rebalancing: map[string]bool{}}
 }
 

@@ -28,8 +28,8 @@ func (c counters) spread(tables []table) counters {
 // lastRange returns the highest number after which the counter of t has room for a range.
 func lastRange(t table) uint64 { return max(t.maxCounter(), rangeSize) - rangeSize }
 
-// Vary advances each counter within its range.
-func (d *database) Vary() error {
+// OffsetSequences advances each counter within its range.
+func (d *database) OffsetSequences() error {
 	l, err := d.currentLayout()
 	if err != nil {
 		return err

@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// A database is one that the test has created, as one run uses it. It is a [step.Store].
+// A database is one that the test has created, as one run uses it. It is a [op.Store].
 type database struct {
 	server *server
 	name   string

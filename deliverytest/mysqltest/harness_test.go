@@ -9,14 +9,14 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
 // started holds a function for each program, which returns the DSN of its temporary server.
 var started sync.Map
 
 // onEachServer runs a test on the named server, or else on each kind that is installed.
-func onEachServer(t *testing.T, test func(*testing.T, *step.Database)) {
+func onEachServer(t *testing.T, test func(*testing.T, *op.Database)) {
 	if testing.Short() {
 		t.Skip("it needs a server")
 	}
@@ -52,7 +52,7 @@ func check(t *testing.T, err error) {
 }
 
 // newDatabase returns one in which schema has run.
-func newDatabase(t *testing.T, product *step.Database, schema string) *database {
+func newDatabase(t *testing.T, product *op.Database, schema string) *database {
 	t.Helper()
 	opened, err := product.Open()
 	check(t, err)
@@ -73,14 +73,14 @@ func use(t *testing.T, d *database, sql string) {
 // A process is a client of a proxy, and its gate.
 type process struct {
 	t    *testing.T
-	link *step.Link
+	link *op.Link
 	db   *sql.DB
 
 	mu sync.Mutex
 	// decide, if set, gives the verdicts on statements.
-	decide   func(step.Step) (step.Verdict, step.After)
-	steps    []step.Step
-	answers  []step.Answer
+	decide   func(op.Operation) (op.Verdict, op.After)
+	steps    []op.Operation
+	answers  []op.Response
 	refusals []string
 }
 
@@ -88,7 +88,7 @@ func attach(t *testing.T, d *database) (p *process) {
 	t.Helper()
 	p = &process{t: t}
 	var err error
-	p.link, err = step.Listen(d, p)
+	p.link, err = op.Listen(d, p)
 	check(t, err)
 	p.db, err = connectForSetup(p.url())
 	check(t, err)
@@ -122,46 +122,46 @@ func run(conn *sql.Conn, sql string, args ...any) error {
 }
 
 // once gives a verdict on the next statement.
-func (p *process) once(verdict step.Verdict, after step.After) {
+func (p *process) once(verdict op.Verdict, after op.After) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.decide = func(step.Step) (step.Verdict, step.After) { return verdict, after }
+	p.decide = func(op.Operation) (op.Verdict, op.After) { return verdict, after }
 }
 
 // last returns the latest statement, and the latest answer to one.
-func (p *process) last() (s step.Step, a step.Answer) {
+func (p *process) last() (o op.Operation, response op.Response) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if len(p.answers) > 0 {
-		a = p.answers[len(p.answers)-1]
+		response = p.answers[len(p.answers)-1]
 	}
 	if len(p.steps) > 0 {
-		s = p.steps[len(p.steps)-1]
+		o = p.steps[len(p.steps)-1]
 	}
-	return s, a
+	return o, response
 }
 
-func (p *process) Before(s step.Step) (step.Verdict, step.After) {
+func (p *process) Before(o op.Operation) (op.Verdict, op.After) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	verdict, after := step.Pass, step.After(step.Unchanged)
-	if !s.IsStatement() {
+	verdict, after := op.Pass, op.After(op.Unchanged)
+	if !o.IsStatement() {
 		return verdict, after
 	}
-	if p.steps = append(p.steps, s); p.decide != nil {
-		verdict, after = p.decide(s)
+	if p.steps = append(p.steps, o); p.decide != nil {
+		verdict, after = p.decide(o)
 		p.decide = nil
 	}
-	return verdict, func(a step.Answer) step.Verdict {
+	return verdict, func(response op.Response) op.Verdict {
 		p.mu.Lock()
-		p.answers = append(p.answers, a)
+		p.answers = append(p.answers, response)
 		p.mu.Unlock()
-		return after(a)
+		return after(response)
 	}
 }
 
-func (p *process) Note(string)           {}
-func (p *process) Requeued(step.Requeue) {}
+func (p *process) Note(string)         {}
+func (p *process) Requeued(op.Requeue) {}
 
 func (p *process) Refuse(why string) {
 	p.mu.Lock()

@@ -12,7 +12,7 @@ import (
 
 	"github.com/go-sql-driver/mysql"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
 // This file begins a session.
@@ -120,7 +120,7 @@ func (s *session) greet(g greeting) (hello, error) {
 		s.next = p.next
 		switch h, ok := parseHello(p.payload); {
 		case ok && h.capabilities&canTLS != 0 && s.client == s.socket && x.isStandIn.Load():
-			s.client = step.EndTLS(s.client)
+			s.client = op.EndTLS(s.client)
 		case !ok, h.capabilities&canTLS != 0 && s.client == s.socket:
 			return h, s.refuse("a client does not speak MySQL's protocol without TLS, and no other is supported")
 		case ownName.MatchString(h.user) && h.user != x.user:

@@ -34,20 +34,20 @@ import (
 
 	"github.com/go-sql-driver/mysql"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
 // Database is the value for the field Database of a Service. Do not call it.
-func Database() *step.Database {
-	p := &step.Database{Product: step.Product{Port: 3306}, URL: urlOf, Connect: connectForSetup}
-	step.OnServer(p, open, func(s *server) (step.Server, error) { return s.create("") }, (*server).close)
+func Database() *op.Database {
+	p := &op.Database{Backend: op.Backend{Port: 3306}, URL: urlOf, Connect: connectForSetup}
+	op.OnServer(p, open, func(s *server) (op.Server, error) { return s.create("") }, (*server).close)
 	if config, err := parse(os.Getenv(variable)); err == nil {
 		p.Password = config.Passwd
 	}
 	return p
 }
 
-func urlOf(client step.Client, addr string) string {
+func urlOf(client op.Client, addr string) string {
 	user, name := "nobody", ""
 	if x, ok := client.(*proxy); ok {
 		user, name = x.user, x.name

@@ -8,21 +8,21 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
 // A proxy connects the clients of one process to one database and no other.
 type proxy struct {
 	*database
-	gate      step.Gate
+	gate      op.Gate
 	isStandIn atomic.Bool
 }
 
-func (d *database) Connect(gate step.Gate, _ *net.TCPAddr) step.Client {
+func (d *database) Connect(gate op.Gate, _ *net.TCPAddr) op.Client {
 	return &proxy{database: d, gate: gate}
 }
 
-var _ step.StandIn = (*proxy)(nil)
+var _ op.StandIn = (*proxy)(nil)
 
 // StandIn makes x take TLS, and any user and database.
 func (x *proxy) StandIn() { x.isStandIn.Store(true) }

@@ -14,15 +14,15 @@ import (
 
 	"github.com/go-sql-driver/mysql"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step/steptest"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op/optest"
 )
 
 func TestProxy(t *testing.T) {
-	onEachServer(t, func(t *testing.T, product *step.Database) {
+	onEachServer(t, func(t *testing.T, product *op.Database) {
 		for _, options := range []string{"", "&interpolateParams=true"} {
-			check(t, steptest.TestProxy(&product.Product, steptest.Probe{
-				Write: func(c step.Client, addr string) error {
+			check(t, optest.TestProxy(&product.Backend, optest.Probe{
+				Write: func(c op.Client, addr string) error {
 					db, err := product.Connect(product.URL(c, addr) + options)
 					if err != nil {
 						return err
@@ -34,7 +34,7 @@ func TestProxy(t *testing.T) {
 					_, err = db.Exec("INSERT INTO t VALUES (?)", 1)
 					return err
 				},
-				Count: func(c step.Client, _ string) (int, error) {
+				Count: func(c op.Client, _ string) (int, error) {
 					rows, err := c.(*proxy).Rows()
 					return len(rows["t"]), err
 				},
@@ -46,7 +46,7 @@ func TestProxy(t *testing.T) {
 const twoRows = "CREATE TABLE t (id int PRIMARY KEY, n int); INSERT INTO t VALUES (1, 0), (2, 0);"
 
 func TestAnswers(t *testing.T) {
-	onEachServer(t, func(t *testing.T, product *step.Database) {
+	onEachServer(t, func(t *testing.T, product *op.Database) {
 		p := attach(t, newDatabase(t, product, twoRows+"CREATE PROCEDURE twice(least int) BEGIN SELECT id FROM t; SELECT id FROM t WHERE id > least; END"))
 		mysql.RegisterReaderHandler("rows", func() io.Reader { return strings.NewReader("8\t0\n9\t0\n") })
 		conn := p.session()
@@ -72,17 +72,17 @@ func TestAnswers(t *testing.T) {
 			{sql: "SELECT length(?), repeat('a', 70000)", args: []any{strings.Repeat("a", 3<<20)}, rows: 1},
 		} {
 			err := run(conn, c.sql, c.args...)
-			s, a := p.last()
-			if a.Rows != c.rows || s.CommitsItself != c.commitsItself || a.IsInTx != c.isInTx || a.HasFailed != c.hasFailed ||
-				(err != nil) != c.hasFailed || strings.Contains(a.Remark, " answers: ") != c.hasFailed {
-				t.Errorf("%s commits itself: %t, and has the answer %+v: %v", c.sql, s.CommitsItself, a, err)
+			o, response := p.last()
+			if response.Rows != c.rows || o.Autocommits != c.commitsItself || response.IsInTx != c.isInTx || response.HasFailed != c.hasFailed ||
+				(err != nil) != c.hasFailed || strings.Contains(response.Remark, " answers: ") != c.hasFailed {
+				t.Errorf("%s commits itself: %t, and has the answer %+v: %v", c.sql, o.Autocommits, response, err)
 			}
 		}
 		var digests []uint32
 		for _, n := range []int{1, 1, 2} {
 			check(t, run(conn, "SELECT n + ? FROM t", n))
-			_, a := p.last()
-			digests = append(digests, a.Digest)
+			_, response := p.last()
+			digests = append(digests, response.Digest)
 		}
 		if digests[0] != digests[1] || digests[1] == digests[2] {
 			t.Errorf("two equal results and another have the digests %d", digests)
@@ -90,14 +90,14 @@ func TestAnswers(t *testing.T) {
 		var takesFiles bool
 		check(t, p.db.QueryRow("SELECT @@local_infile").Scan(&takesFiles))
 		err := run(conn, "LOAD DATA LOCAL INFILE 'Reader::rows' INTO TABLE t")
-		if _, a := p.last(); takesFiles != (err == nil && a.Rows == 2) {
-			t.Errorf("a file has the answer %+v: %v", a, err)
+		if _, response := p.last(); takesFiles != (err == nil && response.Rows == 2) {
+			t.Errorf("a file has the answer %+v: %v", response, err)
 		}
 	})
 }
 
 func TestSettingsOfClient(t *testing.T) {
-	onEachServer(t, func(t *testing.T, product *step.Database) {
+	onEachServer(t, func(t *testing.T, product *op.Database) {
 		p := attach(t, newDatabase(t, product, twoRows))
 		db, err := sql.Open("mysql", p.url()+"&clientFoundRows=true&collation=utf8mb4_bin&allowNativePasswords=false&tls=preferred")
 		check(t, err)
@@ -117,28 +117,28 @@ func TestSettingsOfClient(t *testing.T) {
 }
 
 func TestFailureInTransaction(t *testing.T) {
-	onEachServer(t, func(t *testing.T, product *step.Database) {
+	onEachServer(t, func(t *testing.T, product *op.Database) {
 		for failing, want := range map[string]int{"INSERT INTO t VALUES (2)": 1, "COMMIT": 0} {
 			d := newDatabase(t, product, "CREATE TABLE t (n int)")
 			p := attach(t, d)
 			conn := p.session("BEGIN", "INSERT INTO t VALUES (1)")
-			p.once(step.Fail, step.Unchanged)
+			p.once(op.Fail, op.Unchanged)
 			err := run(conn, failing)
-			_, a := p.last()
+			_, response := p.last()
 			check(t, run(conn, "COMMIT"))
-			if got := len(rowsOf(t, d)["t"]); !hasCode(err, errUnknown) || got != want || a.IsInTx != (want == 1) || a.Remark != "" {
-				t.Errorf("%s gets %v and %+v, and leaves %d rows", failing, err, a, got)
+			if got := len(rowsOf(t, d)["t"]); !hasCode(err, errUnknown) || got != want || response.IsInTx != (want == 1) || response.Remark != "" {
+				t.Errorf("%s gets %v and %+v, and leaves %d rows", failing, err, response, got)
 			}
 		}
 	})
 }
 
 func TestHold(t *testing.T) {
-	onEachServer(t, func(t *testing.T, product *step.Database) {
-		for verdict, want := range map[step.Verdict]int{step.Pass: 1, step.Cut: 0} {
+	onEachServer(t, func(t *testing.T, product *op.Database) {
+		for verdict, want := range map[op.Verdict]int{op.Pass: 1, op.Cut: 0} {
 			d := newDatabase(t, product, "CREATE TABLE t (id int AUTO_INCREMENT PRIMARY KEY)")
 			p, meanwhile := attach(t, d), make(chan int, 1)
-			p.once(step.Hold, func(step.Answer) step.Verdict {
+			p.once(op.Hold, func(op.Response) op.Verdict {
 				rows, _ := d.Rows()
 				meanwhile <- len(rows["t"])
 				return verdict
@@ -156,10 +156,10 @@ func TestHold(t *testing.T) {
 }
 
 func TestDown(t *testing.T) {
-	onEachServer(t, func(t *testing.T, product *step.Database) {
+	onEachServer(t, func(t *testing.T, product *op.Database) {
 		p := attach(t, newDatabase(t, product, twoRows))
 		leader, other := p.session("DO GET_LOCK('leader', 0)"), p.session()
-		p.once(step.Down, step.Unchanged)
+		p.once(op.Down, op.Unchanged)
 		if _, err := p.db.Exec("DELETE FROM t"); !errors.Is(err, mysql.ErrInvalidConn) {
 			t.Errorf("the statement gets %v", err)
 		}
@@ -174,26 +174,26 @@ func TestDown(t *testing.T) {
 }
 
 // start runs a statement in the background, and returns its session.
-func (p *process) start(conn *sql.Conn, sql string) (step.Session, <-chan error) {
-	sessions, ended := make(chan step.Session, 1), make(chan error, 1)
+func (p *process) start(conn *sql.Conn, sql string) (op.Session, <-chan error) {
+	sessions, ended := make(chan op.Session, 1), make(chan error, 1)
 	p.mu.Lock()
-	p.decide = func(s step.Step) (step.Verdict, step.After) {
-		sessions <- s.Session
-		return step.Pass, step.Unchanged
+	p.decide = func(o op.Operation) (op.Verdict, op.After) {
+		sessions <- o.Session
+		return op.Pass, op.Unchanged
 	}
 	p.mu.Unlock()
 	go func() { ended <- run(conn, sql) }()
 	return <-sessions, ended
 }
 
-func isBlocked(t *testing.T, s step.Session) bool {
+func isBlocked(t *testing.T, s op.Session) bool {
 	t.Helper()
 	is, err := s.IsBlocked()
 	check(t, err)
 	return is
 }
 
-func awaitBlocked(t *testing.T, s step.Session) {
+func awaitBlocked(t *testing.T, s op.Session) {
 	t.Helper()
 	for began := time.Now(); !isBlocked(t, s); time.Sleep(time.Millisecond) {
 		if time.Since(began) > 20*time.Second {
@@ -203,7 +203,7 @@ func awaitBlocked(t *testing.T, s step.Session) {
 }
 
 func TestIsBlocked(t *testing.T) {
-	onEachServer(t, func(t *testing.T, product *step.Database) {
+	onEachServer(t, func(t *testing.T, product *op.Database) {
 		p := attach(t, newDatabase(t, product, twoRows))
 		for _, c := range []struct{ takes, waits, releases string }{
 			{"BEGIN; UPDATE t SET n = n + 1", "UPDATE t SET n = SLEEP(0.1) WHERE id = 1", "COMMIT"},
@@ -231,7 +231,7 @@ func TestIsBlocked(t *testing.T) {
 }
 
 func TestDeadlock(t *testing.T) {
-	onEachServer(t, func(t *testing.T, product *step.Database) {
+	onEachServer(t, func(t *testing.T, product *op.Database) {
 		p := attach(t, newDatabase(t, product, twoRows))
 		a, b := p.session("BEGIN", "UPDATE t SET n = 1 WHERE id = 1"), p.session("BEGIN", "UPDATE t SET n = 1 WHERE id = 2")
 		s, ended := p.start(a, "UPDATE t SET n = 2 WHERE id = 2")
@@ -239,7 +239,7 @@ func TestDeadlock(t *testing.T) {
 		if err := errors.Join(run(b, "UPDATE t SET n = 2 WHERE id = 1"), <-ended); !hasCode(err, errDeadlock) {
 			t.Fatal(err)
 		}
-		if slices.ContainsFunc(p.answers, func(a step.Answer) bool { return a.HasFailed == a.IsInTx }) {
+		if slices.ContainsFunc(p.answers, func(response op.Response) bool { return response.HasFailed == response.IsInTx }) {
 			t.Errorf("not just the loser has left its transaction: %+v", p.answers)
 		}
 		status, err := p.link.Client.(*proxy).server.innoDBStatus()
@@ -250,7 +250,7 @@ func TestDeadlock(t *testing.T) {
 }
 
 func TestLocksOfRuns(t *testing.T) {
-	onEachServer(t, func(t *testing.T, product *step.Database) {
+	onEachServer(t, func(t *testing.T, product *op.Database) {
 		first, second := attach(t, newDatabase(t, product, twoRows)), attach(t, newDatabase(t, product, twoRows))
 		take := func(p *process) (isMine bool) {
 			check(t, p.session().QueryRowContext(context.Background(), "SELECT GET_LOCK(?, 0)", "leader").Scan(&isMine))
@@ -266,7 +266,7 @@ func TestLocksOfRuns(t *testing.T) {
 }
 
 func TestStandIn(t *testing.T) {
-	onEachServer(t, func(t *testing.T, product *step.Database) {
+	onEachServer(t, func(t *testing.T, product *op.Database) {
 		d := newDatabase(t, product, twoRows)
 		p := attach(t, d)
 		count := func(dsn string) (n int, err error) {
@@ -280,7 +280,7 @@ func TestStandIn(t *testing.T) {
 		if _, err := count(fixed); err == nil || !strings.Contains(err.Error(), `asks for the database "shop"`) {
 			t.Errorf("another database gets %v", err)
 		}
-		p.link.Client.(step.StandIn).StandIn()
+		p.link.Client.(op.StandIn).StandIn()
 		for _, dsn := range []string{fixed, fixed + "?tls=skip-verify"} {
 			if n, err := count(dsn); n != 2 || err != nil {
 				t.Errorf("%s has %d rows: %v", dsn, n, err)
@@ -293,7 +293,7 @@ func TestStandIn(t *testing.T) {
 }
 
 func TestIsBypassed(t *testing.T) {
-	onEachServer(t, func(t *testing.T, product *step.Database) {
+	onEachServer(t, func(t *testing.T, product *op.Database) {
 		d := newDatabase(t, product, twoRows)
 		attach(t, d).session()
 		config := d.server.config.Clone()

@@ -8,7 +8,7 @@ import (
 	"math/big"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/result"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
 // This file reads the data of the service, in the forms that PostgreSQL gives it.
@@ -39,7 +39,7 @@ func (d *database) readRows() (map[string][]string, error) {
 		queries[i] = fmt.Sprintf("SELECT %s FROM %s.%s", t.names(func(column) bool { return true }), d.name, quoteName(t.name))
 		tables[t.name] = nil
 		for _, c := range t.columns {
-			keys[i] = append(keys[i], result.Quote(c.name)+": ")
+			keys[i] = append(keys[i], state.Quote(c.name)+": ")
 		}
 	}
 	return tables, eachRow(tx, func(i int, values []sql.RawBytes) {
@@ -71,7 +71,7 @@ func (c column) literal(value []byte) string {
 	case "timestamp":
 		return `"` + isoTime(text) + `+00:00"`
 	case "char", "varchar", "tinytext", "text", "mediumtext", "longtext", "enum", "set", "date", "time", "uuid", "inet4", "inet6":
-		return result.Quote(text)
+		return state.Quote(text)
 	}
 	if len(value) == 16 && strings.HasSuffix(c.fullType, "binary(16)") {
 		return fmt.Sprintf(`"%x-%x-%x-%x-%x"`, value[:4], value[4:6], value[6:8], value[8:10], value[10:])

@@ -10,7 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
 // This file carries one connection through the proxy.
@@ -53,7 +53,7 @@ type statementID uint32
 
 // A request is SQL that has been confined to the database.
 type request struct {
-	step  step.Step
+	step  op.Operation
 	parts []part
 	// names holds those that it may write to, and sql is what the server gets.
 	names []string
@@ -100,7 +100,7 @@ func (s *session) end() {
 		writePackets(s.server, 0, comQuit.with(""))
 	}
 	s.isInTx.Store(false)
-	s.housekeeping()(step.Answer{HasFailed: true}) // so the gate learns that any transaction is over
+	s.housekeeping()(op.Response{HasFailed: true}) // so the gate learns that any transaction is over
 }
 
 func (s *session) nextPayload() ([]byte, error) {
@@ -181,18 +181,18 @@ func (s *session) prepare(r *request) error {
 }
 
 // housekeeping tells the gate of a request that is no statement.
-func (s *session) housekeeping() step.After {
-	_, after := s.proxy.gate.Before(step.Step{Kind: step.Housekeeping, Session: s})
+func (s *session) housekeeping() op.After {
+	_, after := s.proxy.gate.Before(op.Operation{Kind: op.Housekeeping, Session: s})
 	return after
 }
 
 // stepFor returns the step that r is now.
-func (s *session) stepFor(r *request) step.Step {
+func (s *session) stepFor(r *request) op.Operation {
 	described, isAlone := r.step, !s.status.has(inTransaction)
-	if !isAlone && !s.status.has(autocommit) && r.step.Kind == step.Housekeeping && enablesAutocommit.MatchString(r.sql) {
+	if !isAlone && !s.status.has(autocommit) && r.step.Kind == op.Housekeeping && enablesAutocommit.MatchString(r.sql) {
 		described = scan("COMMIT", backslashEscapes).describe()
 	}
-	if described.Session = s; described.Kind == step.Housekeeping {
+	if described.Session = s; described.Kind == op.Housekeeping {
 		return described
 	}
 	if isAlone && s.status.has(autocommit) {
@@ -202,11 +202,11 @@ func (s *session) stepFor(r *request) step.Step {
 			}
 			return nil
 		})
-		described.CommitsItself, described.IsAtomic = e != noWrite, e == atomicWrite || s.hasTableLocks
+		described.Autocommits, described.IsAtomic = e != noWrite, e == atomicWrite || s.hasTableLocks
 	}
-	described.MayLoseTx = s.hasWritten && !isAlone && described.Kind == step.Write
-	s.hasWritten = !described.IsControl() && (s.hasWritten && !isAlone || described.Kind == step.Write)
-	described.IsBesideTx = isAlone && s.proxy.has(func(other *session) bool { return other.proxy == s.proxy && other.isInTx.Load() })
+	described.MayLoseTx = s.hasWritten && !isAlone && described.Kind == op.Write
+	s.hasWritten = !described.IsTxControl() && (s.hasWritten && !isAlone || described.Kind == op.Write)
+	described.IsOutsideTx = isAlone && s.proxy.has(func(other *session) bool { return other.proxy == s.proxy && other.isInTx.Load() })
 	return described
 }
 
@@ -215,23 +215,23 @@ func (s *session) execute(r *request, payload []byte) error {
 	described := s.stepFor(r)
 	verdict, after := s.proxy.gate.Before(described)
 	switch verdict {
-	case step.Cut:
+	case op.Cut:
 		return net.ErrClosed
-	case step.Down:
-		after(step.Answer{HasFailed: true})
+	case op.Down:
+		after(op.Response{HasFailed: true})
 		s.proxy.has(func(other *session) bool {
 			if other == s || other.proxy == s.proxy && other.holdsState.Load() {
-				step.Reset(other.socket)
+				op.Reset(other.socket)
 			}
 			return false
 		})
 		return net.ErrClosed
-	case step.Hold:
+	case op.Hold:
 		return s.hold(r, payload, after)
-	case step.Fail:
-		a, err := s.fail(payload, failure(step.InjectedFailure), described.Kind == step.Commit)
+	case op.Fail:
+		a, err := s.fail(payload, failure(op.InjectedFailure), described.Kind == op.Commit)
 		return s.finish(after, a, err)
-	case step.Deadlock:
+	case op.Deadlock:
 		a, err := s.fail(payload, deadlock(), true)
 		return s.finish(after, a, err)
 	}
@@ -269,7 +269,7 @@ func (s *session) fail(payload []byte, a *answer, rollsBack bool) (_ *answer, er
 }
 
 // hold runs r in a transaction, and commits that when after has returned. The client gets any error of the commit in place of its answer.
-func (s *session) hold(r *request, payload []byte, after step.After) error {
+func (s *session) hold(r *request, payload []byte, after op.After) error {
 	a, err := s.ask(comQuery.with("BEGIN"))
 	if err == nil {
 		a, err = s.run(r, payload)
@@ -277,7 +277,7 @@ func (s *session) hold(r *request, payload []byte, after step.After) error {
 	s.isInTx.Store(false)
 	if a.IsInTx = false; err != nil {
 		return s.finish(after, a, err)
-	} else if after(a.Answer) == step.Cut {
+	} else if after(a.Response) == op.Cut {
 		return net.ErrClosed
 	}
 	after = s.housekeeping()
@@ -289,17 +289,17 @@ func (s *session) hold(r *request, payload []byte, after step.After) error {
 }
 
 // finish tells the gate of an answer, and then the client. err is set if the server has not sent all of it.
-func (s *session) finish(after step.After, a *answer, err error) error {
+func (s *session) finish(after op.After, a *answer, err error) error {
 	if err != nil {
 		s.server.Close() // the rest may still come
-		after(step.Answer{HasFailed: true, Remark: a.Remark})
+		after(op.Response{HasFailed: true, Remark: a.Remark})
 		if a.HasFailed {
 			s.reply(a)
 		}
 		return err
 	}
-	if after(a.Answer) != step.Pass {
-		step.Reset(s.socket)
+	if after(a.Response) != op.Pass {
+		op.Reset(s.socket)
 		return net.ErrClosed
 	}
 	return s.reply(a)

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/statement"
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
 )
 
 // This file says what a request does.
@@ -53,16 +53,16 @@ func (s script) code() string {
 }
 
 // describe returns the step for s, as far as its text tells.
-func (s script) describe() step.Step {
+func (s script) describe() op.Operation {
 	code, parts := s.code(), s.parts()
 	if housekeeping.MatchString(code) && !slices.ContainsFunc(parts, setsFromData) {
-		return step.Step{Kind: step.Housekeeping}
+		return op.Operation{Kind: op.Housekeeping}
 	}
 	described := statement.Describe(s.text(), code)
-	if described.Kind == step.Begin {
+	if described.Kind == op.Begin {
 		described.Name = "BEGIN" // as it is on PostgreSQL
 	} else if len(parts) == 1 && parts[0].verb() == "REPLACE" {
-		described.Kind = step.Write
+		described.Kind = op.Write
 	}
 	return described
 }

@@ -3,32 +3,32 @@ package mysqltest
 import (
 	"testing"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
-func describe(sql string) step.Step { return scan(sql, backslashEscapes).describe() }
+func describe(sql string) op.Operation { return scan(sql, backslashEscapes).describe() }
 
 func TestDescribe(t *testing.T) {
 	for _, c := range []struct {
 		sql, name string
-		kind      step.Kind
+		kind      op.Kind
 	}{
-		{"START TRANSACTION READ ONLY", "BEGIN", step.Begin},
-		{"commit", "COMMIT", step.Commit},
-		{"ROLLBACK", "ROLLBACK", step.Rollback},
-		{"-- name: Credit :exec\r\nUPDATE IGNORE wallets SET cents = 1", "UPDATE wallets", step.Write},
-		{"# FROM here\nINSERT IGNORE INTO `Orders` (`id`) VALUES ('it\\'s; from x')", "INSERT Orders", step.Write},
-		{`REPLACE INTO t VALUES ("a; b")`, "REPLACE t", step.Write},
-		{"SELECT 5--1 FROM t FOR UPDATE", "SELECT t", step.Query},
-		{"SELECT 1 FROM DUAL WHERE EXISTS (SELECT 1 FROM inbox)", "SELECT inbox", step.Query},
-		{"SELECT GET_LOCK(?, 1)", "SELECT", step.Query},
-		{"SET @id = (SELECT id FROM outbox FOR UPDATE)", "SET outbox", step.Query},
-		{"SET NAMES utf8mb4; DELETE FROM t", "SET t", step.Query},
-		{"SELECT 1", "", step.Housekeeping},
-		{"/* ping */ select version();", "", step.Housekeeping},
-		{"SELECT @@max_allowed_packet, @@session.time_zone AS zone", "", step.Housekeeping},
-		{"/*!40101 SET NAMES utf8mb4 */", "", step.Housekeeping},
-		{"SET TRANSACTION ISOLATION LEVEL READ COMMITTED", "", step.Housekeeping},
+		{"START TRANSACTION READ ONLY", "BEGIN", op.Begin},
+		{"commit", "COMMIT", op.Commit},
+		{"ROLLBACK", "ROLLBACK", op.Rollback},
+		{"-- name: Credit :exec\r\nUPDATE IGNORE wallets SET cents = 1", "UPDATE wallets", op.Write},
+		{"# FROM here\nINSERT IGNORE INTO `Orders` (`id`) VALUES ('it\\'s; from x')", "INSERT Orders", op.Write},
+		{`REPLACE INTO t VALUES ("a; b")`, "REPLACE t", op.Write},
+		{"SELECT 5--1 FROM t FOR UPDATE", "SELECT t", op.Query},
+		{"SELECT 1 FROM DUAL WHERE EXISTS (SELECT 1 FROM inbox)", "SELECT inbox", op.Query},
+		{"SELECT GET_LOCK(?, 1)", "SELECT", op.Query},
+		{"SET @id = (SELECT id FROM outbox FOR UPDATE)", "SET outbox", op.Query},
+		{"SET NAMES utf8mb4; DELETE FROM t", "SET t", op.Query},
+		{"SELECT 1", "", op.Housekeeping},
+		{"/* ping */ select version();", "", op.Housekeeping},
+		{"SELECT @@max_allowed_packet, @@session.time_zone AS zone", "", op.Housekeeping},
+		{"/*!40101 SET NAMES utf8mb4 */", "", op.Housekeeping},
+		{"SET TRANSACTION ISOLATION LEVEL READ COMMITTED", "", op.Housekeeping},
 	} {
 		if got := describe(c.sql); got.Name != c.name || got.Kind != c.kind {
 			t.Errorf("%q is named %q and of the kind %d, want %q and %d", c.sql, got.Name, got.Kind, c.name, c.kind)

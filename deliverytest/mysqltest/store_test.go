@@ -11,12 +11,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/result"
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
 func TestRows(t *testing.T) {
-	onEachServer(t, func(t *testing.T, product *step.Database) {
+	onEachServer(t, func(t *testing.T, product *op.Database) {
 		cases := []struct{ dataType, value, want string }{
 			{"bigint unsigned", "18446744073709551615", "18446744073709551615"},
 			{"int(5) zerofill", "0", "0"},
@@ -45,7 +45,7 @@ func TestRows(t *testing.T) {
 		rows := rowsOf(t, d)
 		for i, c := range cases {
 			if c.dataType == "json" && d.server.flavor == mariaDB { // it is a text there, which the result reads alike
-				c.want = result.Quote(c.want)
+				c.want = state.Quote(c.want)
 			}
 			if got := rows[fmt.Sprint("t", i)]; !slices.Equal(got, []string{`{"V": ` + c.want + "}"}) || !json.Valid([]byte(got[0])) {
 				t.Errorf("%s of the type %s is %s, want %s", c.value, c.dataType, got, c.want)
@@ -84,7 +84,7 @@ func copyOf(t *testing.T, template *database) *database {
 }
 
 func TestCopy(t *testing.T) {
-	onEachServer(t, func(t *testing.T, product *step.Database) {
+	onEachServer(t, func(t *testing.T, product *op.Database) {
 		template := newDatabase(t, product, shop)
 		seed := rowsOf(t, template)
 		check(t, template.Freeze())
@@ -94,7 +94,7 @@ func TestCopy(t *testing.T) {
 				t.Errorf("a copy has %v, want %v", got, seed)
 			}
 			if varies {
-				check(t, c.Vary())
+				check(t, c.OffsetSequences())
 			}
 			use(t, c, `DELETE FROM log; DELETE FROM users; INSERT INTO users (name) VALUES ('bob'); INSERT INTO shop.orders (user) VALUES (LAST_INSERT_ID());
 				INSERT INTO tiny VALUES (); INSERT INTO log SELECT id FROM tiny; INSERT INTO log SELECT label FROM a_outer`)
@@ -111,7 +111,7 @@ func TestCopy(t *testing.T) {
 }
 
 func TestRefill(t *testing.T) {
-	onEachServer(t, func(t *testing.T, product *step.Database) {
+	onEachServer(t, func(t *testing.T, product *op.Database) {
 		template := newDatabase(t, product, shop)
 		check(t, template.Freeze())
 		state := func(d *database) []any {
@@ -149,7 +149,7 @@ func TestRefill(t *testing.T) {
 }
 
 func TestOwnSecond(t *testing.T) {
-	onEachServer(t, func(t *testing.T, product *step.Database) {
+	onEachServer(t, func(t *testing.T, product *op.Database) {
 		d := newDatabase(t, product, "CREATE TABLE t (at datetime); DO SLEEP(1.5); INSERT INTO t VALUES (now())")
 		check(t, d.Freeze())
 		use(t, d, "INSERT INTO t VALUES (now())")
@@ -160,7 +160,7 @@ func TestOwnSecond(t *testing.T) {
 }
 
 func TestAge(t *testing.T) {
-	onEachServer(t, func(t *testing.T, product *step.Database) {
+	onEachServer(t, func(t *testing.T, product *op.Database) {
 		now := time.Now().UTC().Truncate(time.Second)
 		then, old, fixed := now.Add(-time.Hour), now.Add(-48*time.Hour), now.Add(time.Minute+1234567*time.Nanosecond)
 		literal := func(t time.Time) string { return t.Format("'2006-01-02 15:04:05.999999'") }
@@ -174,7 +174,7 @@ func TestAge(t *testing.T) {
 			ALTER TABLE t ADD CHECK (bound >= `+literal(now)+`);
 			CREATE TRIGGER logs AFTER UPDATE ON t FOR EACH ROW INSERT INTO log VALUES (1);
 			INSERT INTO t VALUES `+values(now))
-		check(t, d.Age(time.Hour, []time.Time{fixed}))
+		check(t, d.ShiftTimes(time.Hour, []time.Time{fixed}))
 		use(t, d, "SET time_zone = '+00:00'; INSERT INTO want VALUES "+values(then))
 		if rows := rowsOf(t, d); !slices.Equal(rows["t"], rows["want"]) || len(rows["log"]) > 0 {
 			t.Errorf("the tables are %v", rows)
@@ -186,7 +186,7 @@ func TestAge(t *testing.T) {
 }
 
 func TestSweep(t *testing.T) {
-	onEachServer(t, func(t *testing.T, product *step.Database) {
+	onEachServer(t, func(t *testing.T, product *op.Database) {
 		live := newDatabase(t, product, twoRows)
 		killed, err := open()
 		check(t, err)

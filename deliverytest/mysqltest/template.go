@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
 // This file copies a database.
@@ -86,7 +86,7 @@ func (t *template) firstOwnSecond(now time.Time) (first time.Time) {
 	return first
 }
 
-func (d *database) Copy() (step.Store, error) {
+func (d *database) Copy() (op.Store, error) {
 	t := d.frozen
 	if used := t.takeUsed(); used != nil {
 		if c, err := t.refill(used); err == nil {

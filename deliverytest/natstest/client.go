@@ -13,18 +13,18 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
-var _ step.Consumer = (*client)(nil)
+var _ op.Consumer = (*client)(nil)
 
 // A client is what one process has done on a server.
 type client struct {
 	*server
-	gate step.Gate
+	gate op.Gate
 	// joining sets host and cluster, before the process has the address.
 	joining sync.Once
-	host    step.Host
+	host    op.Host
 	cluster *cluster
 
 	// The fields below are guarded by server.mu.
@@ -185,7 +185,7 @@ func (c *client) sendDirectly(m *nats.Msg) (missing string, err error) {
 	return "", errors.Join(c.admin.PublishMsg(m), c.admin.FlushTimeout(patience))
 }
 
-func (c *client) Unsettled() (string, error) {
+func (c *client) Unacknowledged() (string, error) {
 	readers, err := c.readers()
 	if err != nil {
 		return "", err
@@ -228,7 +228,7 @@ func (c *client) Leave() {
 	c.hasLeft = true
 }
 
-var _ step.Restarter = (*client)(nil)
+var _ op.Restarter = (*client)(nil)
 
 // Restart deletes each stream that the process has created in the memory of one server.
 func (c *client) Restart(own int) (lost string, err error) {

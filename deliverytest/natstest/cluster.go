@@ -4,7 +4,7 @@ import (
 	"sync"
 
 	"github.com/deliverylint/deliverylint/deliverytest"
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
 // A cluster is what the servers of a run share. The second process of a race has a server of its own,
@@ -26,8 +26,8 @@ func newCluster(first *server) *cluster {
 
 // attach returns the client of p, or nil if the run has ended, and its address.
 func attach(p *deliverytest.Process) (*client, string) {
-	host := step.HostOf(p)
-	attached, addr := host.Attach(product)
+	host := op.HostOf(p)
+	attached, addr := host.Attach(backend)
 	c, _ := attached.(*client)
 	if c != nil {
 		c.joining.Do(func() {

@@ -11,7 +11,7 @@ import (
 	natsd "github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go/jetstream"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
 // This file keeps the publishes to a subject in StopAt from the server, and answers them as its stream would.
@@ -94,9 +94,9 @@ func (s *server) admit(stream *natsd.StreamDetail, id string, isStopped bool) (a
 	return jetstream.PubAck{Stream: stream.Name, Sequence: sequence}, !isStopped
 }
 
-var _ step.Echoer = (*client)(nil)
+var _ op.SelfConsumer = (*client)(nil)
 
-func (c *client) Echoes() []string {
+func (c *client) OwnTopics() []string {
 	streams, _ := c.streams() // the run has its error already
 	c.mu.Lock()
 	subjects, heard := slices.Collect(maps.Keys(c.published)), maps.Clone(c.heard)

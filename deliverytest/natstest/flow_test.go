@@ -7,30 +7,30 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
 // A stopper is a gate that stops the subject s.tasks, and passes on each outcome and refusal.
 type stopper struct {
 	recorder
-	outcomes chan step.Outcome
+	outcomes chan op.Outcome
 	refusals chan string
 }
 
 func (stopper) StopsAt(topic string) bool { return topic == "s.tasks" }
 func (g stopper) Refuse(why string)       { g.refusals <- why }
 
-func (g stopper) Before(step.Step) (step.Verdict, step.After) {
-	return step.Pass, func(a step.Answer) step.Verdict {
-		g.outcomes <- a.Outcome
-		return step.Pass
+func (g stopper) Before(op.Operation) (op.Verdict, op.After) {
+	return op.Pass, func(response op.Response) op.Verdict {
+		g.outcomes <- response.Outcome
+		return op.Pass
 	}
 }
 
 func TestStoppedPublishes(t *testing.T) {
-	s, g := must(open()), stopper{outcomes: make(chan step.Outcome, 1), refusals: make(chan string, 1)}
+	s, g := must(open()), stopper{outcomes: make(chan op.Outcome, 1), refusals: make(chan string, 1)}
 	defer s.Close()
-	l := must(step.Listen(s, g))
+	l := must(op.Listen(s, g))
 	defer l.Close()
 	conn := must(nats.Connect(l.Addr(), nats.Timeout(patience), nats.NoReconnect()))
 	defer conn.Close()
@@ -57,7 +57,7 @@ func TestStoppedPublishes(t *testing.T) {
 		} else if ack.Duplicate {
 			got = "duplicate"
 		}
-		if outcome := <-g.outcomes; got != c.want || (outcome == step.Stored) != (c.want == "stored") {
+		if outcome := <-g.outcomes; got != c.want || (outcome == op.Stored) != (c.want == "stored") {
 			t.Errorf("%s is %s with the outcome %d, want %s", c.name, got, outcome, c.want)
 		}
 	}

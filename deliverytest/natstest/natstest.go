@@ -22,10 +22,10 @@ import (
 	"context"
 
 	"github.com/deliverylint/deliverylint/deliverytest"
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
-var product = &step.Product{Name: "NATS", Port: 4222, Open: open}
+var backend = &op.Backend{Name: "NATS", Port: 4222, Open: open}
 
 // URL returns the address of the server for p, in the form nats://127.0.0.1:PORT. Call it in Start.
 func URL(p *deliverytest.Process) string {
@@ -45,10 +45,10 @@ type Message struct {
 // Sender returns the handler for a program that consumes from NATS. Call it in Start.
 // The handler waits until the program has subscribed to the subject, and then publishes the message.
 func Sender(p *deliverytest.Process) deliverytest.Handler[Message] {
-	host := step.HostOf(p)
+	host := op.HostOf(p)
 	c, _ := attach(p)
 	return func(ctx context.Context, m Message) error {
-		return host.Send(step.Delivery{
+		return host.Send(op.Delivery{
 			Topic: m.Subject, Body: m.Body,
 			Missing: func() (string, error) { return c.missing(m.Subject) },
 			Try:     func(body string) (string, error) { return c.send(m, body) },

@@ -16,7 +16,7 @@ import (
 	natsd "github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go/jetstream"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
 // This file carries a connection to the server.
@@ -32,7 +32,7 @@ type connection struct {
 
 	awaitedMu sync.Mutex
 	// awaited holds the publishes that a stream has yet to answer, by the subject for that answer.
-	awaited map[string]step.After
+	awaited map[string]op.After
 }
 
 // An operation is a line of the protocol, with the message that follows some.
@@ -81,7 +81,7 @@ func (c *client) Serve(_ context.Context, conn net.Conn) {
 	if err != nil {
 		return
 	}
-	x := &connection{client: c, conn: conn, upstream: upstream, awaited: map[string]step.After{}}
+	x := &connection{client: c, conn: conn, upstream: upstream, awaited: map[string]op.After{}}
 	c.mu.Lock()
 	c.connections++
 	x.number = c.connections
@@ -110,7 +110,7 @@ func (c *client) Serve(_ context.Context, conn net.Conn) {
 	upstream.Close()
 	disconnect()
 	for _, after := range x.awaited {
-		after(step.Answer{})
+		after(op.Response{})
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -227,7 +227,7 @@ func (x *connection) acknowledge(o operation) error {
 	case "-NAK":
 		x.gate.Note("asks for the message again")
 		const delay = 200 * time.Millisecond // replaces the delay that the consumer asks for
-		requeue := step.Requeue{Limit: x.limitOf(o.args[0]), IsDelayed: rest != ""}
+		requeue := op.Requeue{Limit: x.limitOf(o.args[0]), IsDelayed: rest != ""}
 		if requeue.IsDelayed {
 			var asked natsd.ConsumerNakOptions
 			json.Unmarshal([]byte(rest), &asked) // any other form counts as no wait
@@ -238,11 +238,11 @@ func (x *connection) acknowledge(o operation) error {
 		}
 		x.gate.Requeued(requeue)
 	case "+TERM":
-		if !step.Acknowledge(x.gate, "terminates the message", "") {
+		if !op.Acknowledge(x.gate, "terminates the message", "") {
 			return net.ErrClosed
 		}
 	default:
-		if !step.Acknowledge(x.gate, "acknowledges the message", "") {
+		if !op.Acknowledge(x.gate, "acknowledges the message", "") {
 			return net.ErrClosed
 		}
 	}
@@ -274,9 +274,9 @@ const lateness = 8 * time.Second
 func (x *connection) deliver(o operation) operation {
 	o.renameHeader(hiddenID, jetstream.MsgIDHeader)
 	switch x.noteMessage(o) {
-	case step.Cut:
+	case op.Cut:
 		x.conn.Close()
-	case step.Fail:
+	case op.Fail:
 		late := o.raw
 		time.AfterFunc(lateness, func() { x.conn.Write(late) })
 		o.raw = nil
@@ -288,7 +288,7 @@ func (x *connection) deliver(o operation) operation {
 }
 
 // noteMessage returns the verdict on a message of the server, which may be the answer to a publish.
-func (x *connection) noteMessage(o operation) step.Verdict {
+func (x *connection) noteMessage(o operation) op.Verdict {
 	subject, reply := o.args[0], strings.Join(o.args[min(2, len(o.args)):], "")
 	x.awaitedMu.Lock()
 	after := x.awaited[subject]
@@ -297,9 +297,9 @@ func (x *connection) noteMessage(o operation) step.Verdict {
 	var stored jetstream.PubAck
 	switch {
 	case after != nil && json.Unmarshal(o.body, &stored) == nil && stored.Sequence > 0 && !stored.Duplicate:
-		return after(step.Answer{Outcome: step.Stored, Lateness: lateness})
+		return after(op.Response{Outcome: op.Stored, Delay: lateness})
 	case after != nil:
-		return after(step.Answer{Lateness: lateness})
+		return after(op.Response{Delay: lateness})
 	case strings.HasPrefix(reply, ackPrefix):
 		x.gate.Note("is delivered a message to " + subject)
 		x.mu.Lock()
@@ -319,5 +319,5 @@ func (x *connection) noteMessage(o operation) step.Verdict {
 			x.mu.Unlock()
 		}
 	}
-	return step.Pass
+	return op.Pass
 }

@@ -10,13 +10,13 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step/steptest"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op/optest"
 )
 
 func TestProxy(t *testing.T) {
-	err := steptest.TestProxy(product, steptest.Probe{
-		Write: func(c step.Client, addr string) error {
+	err := optest.TestProxy(backend, optest.Probe{
+		Write: func(c op.Client, addr string) error {
 			ctx, cancel := context.WithCancel(context.Background())
 			defer cancel()
 			if _, err := c.(*client).js.CreateStream(ctx, jetstream.StreamConfig{Name: "t"}); err != nil {
@@ -33,7 +33,7 @@ func TestProxy(t *testing.T) {
 			}
 			return err
 		},
-		Count: func(c step.Client, _ string) (int, error) {
+		Count: func(c op.Client, _ string) (int, error) {
 			streams, err := c.(*client).streams()
 			if len(streams) == 0 {
 				return 0, fmt.Errorf("no stream: %v", err)

@@ -14,13 +14,13 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
 // This file makes a step of each publish.
 
 // refusal is the answer to a publish that fails.
-const refusal = `{"error":{"code":503,"err_code":10023,"description":"` + step.InjectedFailure + `"}}`
+const refusal = `{"error":{"code":503,"err_code":10023,"description":"` + op.InjectedFailure + `"}}`
 
 func (o operation) headers() (header nats.Header) {
 	if len(o.header) > 0 {
@@ -30,18 +30,18 @@ func (o operation) headers() (header nats.Header) {
 }
 
 // message returns that of a publish.
-func (o operation) message() step.Message {
+func (o operation) message() op.Message {
 	if bucket := bucketOf(o.args[0]); bucket != "" { // the key may differ between runs
-		return step.Message{Topic: bucket}
+		return op.Message{Topic: bucket}
 	}
 	header := o.headers()
-	var others []step.Header
+	var others []op.Header
 	for _, name := range slices.Sorted(maps.Keys(header)) {
 		if name != jetstream.MsgIDHeader && !strings.HasPrefix(name, "Nats-Expected-") { // those are for the stream
-			others = append(others, step.Header{Name: name, Value: strings.Join(header[name], ", ")})
+			others = append(others, op.Header{Name: name, Value: strings.Join(header[name], ", ")})
 		}
 	}
-	return step.Message{Topic: o.args[0], ID: header.Get(jetstream.MsgIDHeader), Body: o.body}.WithHeaders(others)
+	return op.Message{Topic: o.args[0], ID: header.Get(jetstream.MsgIDHeader), Body: o.body}.WithHeaders(others)
 }
 
 func (x *connection) publish(o operation) error {
@@ -58,18 +58,18 @@ func (x *connection) publish(o operation) error {
 	if i := slices.IndexFunc(streams, func(s natsd.StreamDetail) bool { return matches(subject, s.Config.Subjects...) }); i >= 0 {
 		stream = &streams[i]
 	}
-	risk := step.NoRisk
+	risk := op.NoRisk
 	switch {
 	case reply == "":
-		risk = step.Unconfirmed
+		risk = op.Unconfirmed
 	case stream == nil: // the server says that nobody responds, unless it is a request to the service itself
 		x.gate.Note("publishes to " + subject + ", which no stream stores")
 		return x.forward(o)
 	case stream.Config.Storage == natsd.MemoryStorage && !s.isReplicated(stream.Name):
-		risk = step.Transient
+		risk = op.Transient
 	}
-	m, success := o.message(), step.Stored
-	isStopped := bucketOf(subject) == "" && step.Stops(x.gate, subject)
+	m, success := o.message(), op.Stored
+	isStopped := bucketOf(subject) == "" && op.Stops(x.gate, subject)
 	if isStopped && stream != nil {
 		if err := x.checkStoppable(o); err != nil {
 			return err
@@ -80,9 +80,9 @@ func (x *connection) publish(o operation) error {
 	x.mu.Unlock()
 	if bucketOf(subject) != "" {
 		x.compareBucket(m.Topic)
-		success = step.Dropped
+		success = op.Dropped
 	} else if stream != nil && stream.Config.Retention == natsd.InterestPolicy && !s.hasConsumer(stream, subject) {
-		success = step.Forwarded
+		success = op.Forwarded
 	}
 	if id := o.headers().Get(jetstream.MsgIDHeader); stream != nil && id != "" {
 		if m.IsDeduplicated = !s.remember(streamID{stream.Name, id}, stream.Config.Duplicates); !m.IsDeduplicated {
@@ -90,33 +90,33 @@ func (x *connection) publish(o operation) error {
 			o.renameHeader(jetstream.MsgIDHeader, hiddenID)
 		}
 	}
-	publishing := step.Publishing(m, risk)
+	publishing := op.Publishing(m, risk)
 	publishing.Text = "publish " + subject
 	verdict, after := x.gate.Before(publishing)
 	switch {
-	case verdict == step.Pass && reply == "":
-		if err = x.pass(o, stream, isStopped); after(step.Answer{Outcome: success}) == step.Cut {
+	case verdict == op.Pass && reply == "":
+		if err = x.pass(o, stream, isStopped); after(op.Response{Outcome: success}) == op.Cut {
 			return net.ErrClosed
 		}
 		return err
-	case verdict == step.Pass:
+	case verdict == op.Pass:
 		x.awaitedMu.Lock()
-		x.awaited[reply] = func(a step.Answer) step.Verdict {
-			if a.Outcome == step.Stored {
-				a.Outcome = success
+		x.awaited[reply] = func(response op.Response) op.Verdict {
+			if response.Outcome == op.Stored {
+				response.Outcome = success
 			}
-			return after(a)
+			return after(response)
 		}
 		x.awaitedMu.Unlock()
 		return x.pass(o, stream, isStopped)
 	}
-	after(step.Answer{})
+	after(op.Response{})
 	switch {
-	case verdict == step.Cut:
+	case verdict == op.Cut:
 		return net.ErrClosed
 	case reply == "":
 		return nil
-	case verdict == step.Fail:
+	case verdict == op.Fail:
 		return x.admin.Publish(reply, []byte(refusal))
 	}
 	answer, err := json.Marshal(jetstream.PubAck{Stream: stream.Name, Sequence: stream.State.LastSeq + 1})

@@ -13,8 +13,8 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/scratch"
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
 )
 
 // patience limits each request of the test itself.
@@ -42,7 +42,7 @@ type server struct {
 	flow
 }
 
-func open() (_ step.Server, err error) {
+func open() (_ op.Server, err error) {
 	s := &server{
 		fed: map[string]uint64{}, published: map[string]bool{}, inboxes: map[string]bool{}, replicated: map[string]bool{},
 		sent: map[content]bool{}, receipts: map[string]string{}, windows: map[streamID]time.Duration{}, flow: newFlow(),
@@ -73,7 +73,7 @@ func open() (_ step.Server, err error) {
 	return s, err
 }
 
-func (s *server) Connect(gate step.Gate, _ *net.TCPAddr) step.Client {
+func (s *server) Connect(gate op.Gate, _ *net.TCPAddr) op.Client {
 	return &client{
 		server: s, gate: gate, cluster: newCluster(s),
 		pulls: map[consumer]bool{}, pushes: map[consumer]string{}, subscriptions: map[subscription]string{}, held: map[string]bool{}, creators: map[string]int{},

@@ -9,7 +9,7 @@ import (
 	natsd "github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
 // This file tells the subjects of a service from those on which its clients get answers.
@@ -43,9 +43,9 @@ func matches(subject string, filters ...string) bool {
 	return slices.ContainsFunc(filters, func(filter string) bool { return natsd.SubjectMatchesFilter(subject, filter) })
 }
 
-var _ step.Subscriber = (*client)(nil)
+var _ op.Subscriber = (*client)(nil)
 
-func (c *client) Unfed() []string {
+func (c *client) UnusedSubscriptions() []string {
 	readers, _ := c.readers() // Unsettled reports any error
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -56,6 +56,6 @@ func (c *client) Unfed() []string {
 	}
 	slices.Sort(filters)
 	return slices.DeleteFunc(slices.Compact(filters), func(f string) bool {
-		return strings.HasPrefix(f, "$") || step.IsForFailures(f) || slices.ContainsFunc(used, func(subject string) bool { return matches(subject, f) })
+		return strings.HasPrefix(f, "$") || op.IsForFailures(f) || slices.ContainsFunc(used, func(subject string) bool { return matches(subject, f) })
 	})
 }

@@ -7,19 +7,19 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
 // A recorder is a gate that lets each step pass, and passes on its message.
-type recorder chan step.Message
+type recorder chan op.Message
 
-func (r recorder) Before(s step.Step) (step.Verdict, step.After) {
-	r <- s.Message
-	return step.Pass, step.Unchanged
+func (r recorder) Before(o op.Operation) (op.Verdict, op.After) {
+	r <- o.Message
+	return op.Pass, op.Unchanged
 }
-func (recorder) Requeued(step.Requeue) {}
-func (recorder) Note(string)           {}
-func (recorder) Refuse(string)         {}
+func (recorder) Requeued(op.Requeue) {}
+func (recorder) Note(string)         {}
+func (recorder) Refuse(string)       {}
 
 func must[T any](v T, err error) T {
 	if err != nil {
@@ -31,7 +31,7 @@ func must[T any](v T, err error) T {
 func TestSubjects(t *testing.T) {
 	s, messages := must(open()), make(recorder, 10)
 	defer s.Close()
-	l := must(step.Listen(s, messages))
+	l := must(op.Listen(s, messages))
 	defer l.Close()
 	conn := must(nats.Connect(l.Addr(), nats.CustomInboxPrefix("_shop"), nats.Timeout(patience)))
 	defer conn.Close()
@@ -46,7 +46,7 @@ func TestSubjects(t *testing.T) {
 		t.Errorf("the message is %+v", m)
 	}
 	c := l.Client.(*client)
-	if missing := must(c.send(Message{Subject: "s.fed"}, "")); missing != "" || !slices.Equal(c.Unfed(), []string{"plain.*", "s.unfed"}) {
-		t.Errorf("the unfed subjects are %q; %s", c.Unfed(), missing)
+	if missing := must(c.send(Message{Subject: "s.fed"}, "")); missing != "" || !slices.Equal(c.UnusedSubscriptions(), []string{"plain.*", "s.unfed"}) {
+		t.Errorf("the unfed subjects are %q; %s", c.UnusedSubscriptions(), missing)
 	}
 }

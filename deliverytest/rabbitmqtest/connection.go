@@ -45,7 +45,7 @@ type consumer struct {
 	acks  bool
 }
 
-// errRefused ends a connection after [step.Gate.Refuse].
+// errRefused ends a connection after [op.Gate.Refuse].
 var errRefused = errors.New("refused")
 
 func (x *connection) refuse(what string) error {

@@ -3,7 +3,7 @@ package rabbitmqtest
 import (
 	"slices"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
 // This file keeps the publishes to a topic in StopAt from all queues.
@@ -25,9 +25,9 @@ func (s *server) destinations(r route) []string {
 	return nil
 }
 
-var _ step.Echoer = (*client)(nil)
+var _ op.SelfConsumer = (*client)(nil)
 
-func (c *client) Echoes() (topics []string) {
+func (c *client) OwnTopics() (topics []string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	isRead := func(name string) bool { return c.queues[name].isConsumed || c.isForRetries(c.queues[name]) }

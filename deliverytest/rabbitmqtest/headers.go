@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
 // This file says what the headers of a message mean.
@@ -17,14 +17,14 @@ import (
 var fromBroker = regexp.MustCompile(`^x-(?:death|(?:first|last)-death-\w+|(?:delivery|acquired)-count)$`)
 
 // readable returns the properties and headers that a publisher has given to a consumer.
-func (h header) readable() []step.Header {
-	all := slices.DeleteFunc([]step.Header{
+func (h header) readable() []op.Header {
+	all := slices.DeleteFunc([]op.Header{
 		{Name: "content-type", Value: h.contentType}, {Name: "correlation-id", Value: h.correlationID},
 		{Name: "reply-to", Value: h.replyTo}, {Name: "type", Value: h.messageType},
-	}, func(p step.Header) bool { return p.Value == "" })
+	}, func(p op.Header) bool { return p.Value == "" })
 	for _, e := range h.headers.sorted() {
 		if !fromBroker.MatchString(e.name) {
-			all = append(all, step.Header{Name: e.name, Value: e.text()})
+			all = append(all, op.Header{Name: e.name, Value: e.text()})
 		}
 	}
 	return all

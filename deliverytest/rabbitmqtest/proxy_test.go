@@ -7,8 +7,8 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step/steptest"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op/optest"
 )
 
 // TestProxy is run by test/delivery, which has a server.
@@ -16,7 +16,7 @@ func TestProxy(t *testing.T) {
 	if os.Getenv(variable) == "" {
 		t.Skip("it needs " + variable)
 	}
-	withQueue := func(c step.Client, addr string, use func(*amqp.Channel, amqp.Queue) error) error {
+	withQueue := func(c op.Client, addr string, use func(*amqp.Channel, amqp.Queue) error) error {
 		conn, err := amqp.DialConfig("amqp://"+addr, amqp.Config{SASL: []amqp.Authentication{c.(*client).uri.PlainAuth()}, Vhost: c.(*client).uri.Vhost})
 		if err != nil {
 			return err
@@ -32,8 +32,8 @@ func TestProxy(t *testing.T) {
 		}
 		return use(ch, q)
 	}
-	err := steptest.TestProxy(product, steptest.Probe{
-		Write: func(c step.Client, addr string) error {
+	err := optest.TestProxy(backend, optest.Probe{
+		Write: func(c op.Client, addr string) error {
 			return withQueue(c, addr, func(ch *amqp.Channel, q amqp.Queue) error {
 				if err := ch.Confirm(false); err != nil {
 					return err
@@ -45,7 +45,7 @@ func TestProxy(t *testing.T) {
 				return err
 			})
 		},
-		Count: func(c step.Client, addr string) (n int, err error) {
+		Count: func(c op.Client, addr string) (n int, err error) {
 			err = withQueue(c, addr, func(_ *amqp.Channel, q amqp.Queue) error { n = q.Messages; return nil })
 			return n, err
 		},

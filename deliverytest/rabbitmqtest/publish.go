@@ -4,7 +4,7 @@ import (
 	"net"
 	"sync"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
 // This file passes on the publishes of a client, one at a time.
@@ -28,7 +28,7 @@ type confirms struct {
 // A publish is one that the broker has yet to confirm.
 type publish struct {
 	route
-	verdict                 step.Verdict
+	verdict                 op.Verdict
 	isMandatory, isReturned bool
 	// wouldBeTaken reports whether it is stopped, and a queue would otherwise take it.
 	wouldBeTaken bool
@@ -37,7 +37,7 @@ type publish struct {
 	answer   method
 	answered chan struct{}
 	// finish tells the gate of its outcome, and returns the verdict on that. Only the first call does so.
-	finish func() step.Verdict
+	finish func() op.Verdict
 }
 
 func (x *connection) publish(r request) error {
@@ -50,12 +50,12 @@ func (x *connection) publish(r request) error {
 		return err
 	}
 	x.mu.Lock()
-	ch, risk := x.channel(r.channel), step.NoRisk
+	ch, risk := x.channel(r.channel), op.NoRisk
 	switch q := x.queues[p.key]; {
 	case !ch.wantsConfirms:
-		risk = step.Unconfirmed
+		risk = op.Unconfirmed
 	case !h.isPersistent && !x.storesAll(p.route), p.exchange == "" && q != nil && !q.isDurable:
-		risk = step.Transient
+		risk = op.Transient
 	}
 	if q := x.queues[h.replyTo]; q != nil {
 		q.isForReplies = true
@@ -63,23 +63,23 @@ func (x *connection) publish(r request) error {
 	x.hasExpiring, x.published[p.route] = x.hasExpiring || h.expiration != "", true
 	x.mu.Unlock()
 
-	var after step.After
-	m := step.Message{Topic: topicOf(p.exchange, p.key), ID: h.messageID, Body: body}.WithHeaders(h.readable())
-	isStopped := step.Stops(x.gate, m.Topic)
-	p.verdict, after = x.gate.Before(step.Publishing(m, risk))
-	p.finish = sync.OnceValue(func() step.Verdict {
+	var after op.After
+	m := op.Message{Topic: topicOf(p.exchange, p.key), ID: h.messageID, Body: body}.WithHeaders(h.readable())
+	isStopped := op.Stops(x.gate, m.Topic)
+	p.verdict, after = x.gate.Before(op.Publishing(m, risk))
+	p.finish = sync.OnceValue(func() op.Verdict {
 		x.mu.Lock()
 		outcome := p.outcome()
 		x.mu.Unlock()
-		return after(step.Answer{Outcome: outcome})
+		return after(op.Response{Outcome: outcome})
 	})
 	defer p.finish()
 	switch p.verdict {
-	case step.Cut:
+	case op.Cut:
 		return net.ErrClosed
-	case step.Fail, step.Lose, step.Misroute:
+	case op.Fail, op.Lose, op.Misroute:
 		exchange = x.prefix + anchor
-	case step.Pass:
+	case op.Pass:
 		x.mu.Lock()
 		if isStopped && x.hasExchange(p.exchange) {
 			exchange, p.wouldBeTaken = x.prefix+anchor, len(x.destinations(p.route)) > 0
@@ -115,12 +115,12 @@ func (x *connection) publish(r request) error {
 func (x *connection) confirm(channel uint16, p *publish) *frame {
 	answer := p.answer
 	switch verdict := p.finish(); {
-	case verdict != step.Pass:
+	case verdict != op.Pass:
 		x.conn.Close()
 		return nil
 	case p.tag == 0:
 		return nil
-	case p.verdict == step.Fail:
+	case p.verdict == op.Fail:
 		answer = basicNack
 	}
 	f := call(answer).longLong(p.tag).octet(0).on(channel)
@@ -152,7 +152,7 @@ func (c *confirms) hear(m method, channel uint16) *frame {
 	switch p := c.publish; {
 	case p == nil:
 		c.hidesContent = true
-	case m == basicReturn && p.verdict == step.Misroute && p.isMandatory:
+	case m == basicReturn && p.verdict == op.Misroute && p.isMandatory:
 		const noRoute = 312
 		f := call(m).short(noRoute).shortString("NO_ROUTE").shortString(p.exchange).shortString(p.key).on(channel)
 		return &f
@@ -165,12 +165,12 @@ func (c *confirms) hear(m method, channel uint16) *frame {
 	return nil
 }
 
-func (p *publish) outcome() step.Outcome {
+func (p *publish) outcome() op.Outcome {
 	switch {
-	case p.verdict != step.Pass, p.answer != basicAck:
-		return step.Dropped
+	case p.verdict != op.Pass, p.answer != basicAck:
+		return op.Dropped
 	case p.isReturned && !p.wouldBeTaken:
-		return step.Forwarded
+		return op.Forwarded
 	}
-	return step.Stored
+	return op.Stored
 }

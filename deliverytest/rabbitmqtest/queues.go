@@ -9,7 +9,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
 // This file keeps track of the messages that a service has yet to handle.
@@ -44,12 +44,12 @@ type ledger struct {
 // expect changes the number of deliveries that are due.
 func (l *ledger) expect(n int) { l.due, l.dueSince = max(0, l.due+n), time.Time{} }
 
-var _ step.Consumer = (*client)(nil)
+var _ op.Consumer = (*client)(nil)
 
 // A client is what one process has done on a server.
 type client struct {
 	*server
-	gate step.Gate
+	gate op.Gate
 
 	// The fields below are guarded by server.mu.
 
@@ -149,15 +149,15 @@ func (c *client) IsSubscribed() bool {
 	return len(c.consumed) > 0
 }
 
-var _ step.Subscriber = (*client)(nil)
+var _ op.Subscriber = (*client)(nil)
 
-// Unfed gives a queue without a name by its bindings.
-func (c *client) Unfed() (names []string) {
+// UnusedSubscriptions gives a queue without a name by its bindings.
+func (c *client) UnusedSubscriptions() (names []string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for name := range c.consumed {
 		switch q, topics := c.queues[name], c.topicsOf(name); {
-		case q.hasDelivered, step.IsForFailures(name), c.getsDeadLetters(name):
+		case q.hasDelivered, op.IsForFailures(name), c.getsDeadLetters(name):
 		case q.isForReplies, q.isPrivate && topics == nil:
 		case q.isNameless:
 			names = append(names, topics...)
@@ -176,7 +176,7 @@ func (c *client) missing() string {
 	return ""
 }
 
-var _ step.Restarter = (*client)(nil)
+var _ op.Restarter = (*client)(nil)
 
 // Restart leaves the queues alone, since those that are not durable mostly end with their consumers.
 func (c *client) Restart(int) (string, error) {
@@ -243,7 +243,7 @@ func topicOf(exchange, key string) string {
 	return exchange + ":" + key
 }
 
-func (c *client) Unsettled() (string, error) {
+func (c *client) Unacknowledged() (string, error) {
 	const unacked = "acknowledge its message"
 	c.mu.Lock()
 	holds, isAway := c.unacked > 0, c.isFed && len(c.consumed) == 0

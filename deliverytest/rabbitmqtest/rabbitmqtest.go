@@ -29,15 +29,15 @@ import (
 	"context"
 
 	"github.com/deliverylint/deliverylint/deliverytest"
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
-var product = &step.Product{Name: "RabbitMQ", Port: 5672, Open: open}
+var backend = &op.Backend{Name: "RabbitMQ", Port: 5672, Open: open}
 
 // URL returns the address of the broker for p, in the form amqp://guest:guest@127.0.0.1:PORT/.
 // Call it in Start. The service may use any other credentials and virtual host with that port.
 func URL(p *deliverytest.Process) string {
-	_, addr := step.HostOf(p).Attach(product)
+	_, addr := op.HostOf(p).Attach(backend)
 	return "amqp://guest:guest@" + addr + "/"
 }
 
@@ -63,10 +63,10 @@ type Message struct {
 // Sender returns the handler for a program that consumes from RabbitMQ. Call it in Start.
 // The handler waits until the program consumes, and a queue takes the message.
 func Sender(p *deliverytest.Process) deliverytest.Handler[Message] {
-	host := step.HostOf(p)
-	c, _ := host.Attach(product)
+	host := op.HostOf(p)
+	c, _ := host.Attach(backend)
 	return func(ctx context.Context, m Message) error {
-		return host.Send(step.Delivery{
+		return host.Send(op.Delivery{
 			Topic: topicOf(m.Exchange, m.Key), Body: m.Body,
 			Missing: func() (string, error) { return c.(*client).missing(), nil },
 			Try:     func(body string) (string, error) { return c.(*client).send(m, body) },

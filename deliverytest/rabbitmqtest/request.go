@@ -7,7 +7,7 @@ import (
 	"net"
 	"time"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
 // This file passes on the requests of a client, with the names of the run. It lets no method through that it does not know.
@@ -228,7 +228,7 @@ func (x *connection) settle(r request, f frame) error {
 	}
 	if requeues {
 		x.gate.Note("requeues the message")
-	} else if !step.Acknowledge(x.gate, text, "") {
+	} else if !op.Acknowledge(x.gate, text, "") {
 		return net.ErrClosed
 	}
 	x.mu.Lock()
@@ -247,9 +247,9 @@ func (x *connection) settle(r request, f frame) error {
 	}
 	x.mu.Unlock()
 	if requeues {
-		x.gate.Requeued(step.Requeue{Limit: limit})
+		x.gate.Requeued(op.Requeue{Limit: limit})
 	} else if r.method != basicAck { // it may come again by a queue for retries
-		x.gate.Requeued(step.Requeue{IsDelayed: true})
+		x.gate.Requeued(op.Requeue{IsDelayed: true})
 	}
 	return x.request(f)
 }

@@ -21,7 +21,7 @@ func TestUnfed(t *testing.T) {
 	for name, q := range s.queues {
 		q.isConsumed, c.consumed[name] = true, true
 	}
-	if got := c.Unfed(); !slices.Equal(got, []string{"amq.topic:price.*", "debits"}) {
+	if got := c.UnusedSubscriptions(); !slices.Equal(got, []string{"amq.topic:price.*", "debits"}) {
 		t.Errorf("got %q", got)
 	}
 }

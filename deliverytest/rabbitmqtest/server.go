@@ -13,7 +13,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
 // This file keeps a run apart from all else on the broker.
@@ -73,9 +73,9 @@ type server struct {
 	ledger
 }
 
-var _ step.Parker = (*server)(nil)
+var _ op.DeadLetterCounter = (*server)(nil)
 
-func open() (step.Server, error) {
+func open() (op.Server, error) {
 	address := os.Getenv(variable)
 	if address == "" {
 		return nil, errors.New(variable + " is not set. " + howToStart)
@@ -133,7 +133,7 @@ func (s *server) renew(closed chan *amqp.Error) {
 	}
 }
 
-func (s *server) Connect(gate step.Gate, _ *net.TCPAddr) step.Client {
+func (s *server) Connect(gate op.Gate, _ *net.TCPAddr) op.Client {
 	return &client{server: s, gate: gate, consumed: map[string]bool{}}
 }
 

@@ -7,20 +7,20 @@ import (
 	"strings"
 	"sync/atomic"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
 // A client stands for all connections of one process.
 type client struct {
 	*server
-	gate   step.Gate
+	gate   op.Gate
 	addr   *net.TCPAddr
 	naming atomic.Pointer[naming]
 	// seedDB is the database that Seed has selected.
 	seedDB atomic.Int64
 }
 
-var _ step.Locker = (*client)(nil)
+var _ op.Locker = (*client)(nil)
 
 // lockOf returns the family of a key that r tries to take. Or it returns that of a lock
 // which c has taken, and which r deletes without a look at who holds it by now.

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/result"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
 // This file reads what keys hold, and turns that into rows.
@@ -66,9 +66,9 @@ func contentsOf(keys []key, replies []value, sent time.Time) (map[key]content, e
 		}
 		var c content
 		if typeName != "none" {
-			row := map[string]any{"key": result.TextOf([]byte(k.name)), "value": jsonOf(typeName, data)}
+			row := map[string]any{"key": state.TextOf([]byte(k.name)), "value": jsonOf(typeName, data)}
 			if ms, _ := strconv.ParseInt(left, 10, 64); ms >= 0 {
-				row[result.ExpiresField] = true
+				row[state.ExpiresField] = true
 				c.deadline = sent.Add(time.Duration(min(ms, math.MaxInt64/int64(time.Millisecond))) * time.Millisecond)
 			}
 			c.row = encode(row)
@@ -107,7 +107,7 @@ func jsonOf(typeName string, data value) any {
 		}
 		return entries
 	default: // the type of a module
-		return result.TextOf([]byte(data.text))
+		return state.TextOf([]byte(data.text))
 	}
 }
 
@@ -133,7 +133,7 @@ func listOf(texts []string) (list []any) {
 func objectOf(pairs []string, convert func(string) any) map[string]any {
 	object := map[string]any{}
 	for i := 0; i+1 < len(pairs); i += 2 {
-		object[result.TextOf([]byte(pairs[i]))] = convert(pairs[i+1])
+		object[state.TextOf([]byte(pairs[i]))] = convert(pairs[i+1])
 	}
 	return object
 }
@@ -145,7 +145,7 @@ func scalarOf(text string) any {
 	if number.MatchString(text) {
 		return json.Number(text)
 	}
-	return result.TextOf([]byte(text))
+	return state.TextOf([]byte(text))
 }
 
 // scoreOf evens out the number of digits, which differs between versions.

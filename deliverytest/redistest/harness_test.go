@@ -6,7 +6,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
 // This file lets tests talk to a real server through its proxy.
@@ -29,7 +29,7 @@ func newServer(t *testing.T) *server {
 	return s
 }
 
-func closeLater(t *testing.T, s step.Server) {
+func closeLater(t *testing.T, s op.Server) {
 	t.Cleanup(func() {
 		if err := s.Close(); err != nil {
 			t.Error(err)
@@ -39,29 +39,29 @@ func closeLater(t *testing.T, s step.Server) {
 
 // A gate records what it is told. decide may be nil.
 type gate struct {
-	decide func(step.Step) step.Verdict
+	decide func(op.Operation) op.Verdict
 
 	mu       sync.Mutex
-	steps    []step.Step
-	answers  []step.Answer
+	steps    []op.Operation
+	answers  []op.Response
 	refusals []string
 }
 
-func (g *gate) Before(s step.Step) (step.Verdict, step.After) {
-	verdict := step.Pass
+func (g *gate) Before(o op.Operation) (op.Verdict, op.After) {
+	verdict := op.Pass
 	if g.decide != nil {
-		verdict = g.decide(s)
+		verdict = g.decide(o)
 	}
-	return verdict, func(a step.Answer) step.Verdict {
+	return verdict, func(response op.Response) op.Verdict {
 		g.mu.Lock()
 		defer g.mu.Unlock()
-		g.steps, g.answers = append(g.steps, s), append(g.answers, a)
-		return step.Pass
+		g.steps, g.answers = append(g.steps, o), append(g.answers, response)
+		return op.Pass
 	}
 }
 
-func (g *gate) Note(string)           {}
-func (g *gate) Requeued(step.Requeue) {}
+func (g *gate) Note(string)         {}
+func (g *gate) Requeued(op.Requeue) {}
 
 func (g *gate) Refuse(why string) {
 	g.mu.Lock()
@@ -73,15 +73,15 @@ func (g *gate) Refuse(why string) {
 type process struct {
 	t *testing.T
 	*gate
-	link *step.Link
+	link *op.Link
 	conn *conn
 }
 
-func newProcess(t *testing.T, s step.Server, decide func(step.Step) step.Verdict) *process {
+func newProcess(t *testing.T, s op.Server, decide func(op.Operation) op.Verdict) *process {
 	t.Helper()
 	p := &process{t: t, gate: &gate{decide: decide}}
 	var err error
-	if p.link, err = step.Listen(s, p.gate); err != nil {
+	if p.link, err = op.Listen(s, p.gate); err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
@@ -142,19 +142,19 @@ func show(values []value, between string) string {
 }
 
 // each describes the steps so far.
-func (g *gate) each(describe func(step.Step, step.Answer) string) string {
+func (g *gate) each(describe func(op.Operation, op.Response) string) string {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	var texts []string
-	for i, s := range g.steps {
-		texts = append(texts, describe(s, g.answers[i]))
+	for i, o := range g.steps {
+		texts = append(texts, describe(o, g.answers[i]))
 	}
 	return strings.Join(texts, ", ")
 }
 
-func nameAndRows(s step.Step, a step.Answer) string {
-	if s.Kind == step.Write && s.CommitsItself && s.IsAtomic {
-		return s.Name + " writes " + strconv.Itoa(a.Rows)
+func nameAndRows(o op.Operation, response op.Response) string {
+	if o.Kind == op.Write && o.Autocommits && o.IsAtomic {
+		return o.Name + " writes " + strconv.Itoa(response.Rows)
 	}
-	return s.Name + " " + strconv.Itoa(a.Rows)
+	return o.Name + " " + strconv.Itoa(response.Rows)
 }

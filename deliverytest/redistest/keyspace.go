@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/result"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
 // source starts the names of the tables in a result.
@@ -142,7 +142,7 @@ func (s keyspace) record(c *client, r request, did effect, contents map[key]cont
 	}
 	for _, m := range did.messages {
 		name := source + "published:" + naming.family(key{name: m.channel})
-		s.published[name] = append(s.published[name], encode(map[string]any{"channel": result.TextOf([]byte(m.channel)), "value": scalarOf(m.body)}))
+		s.published[name] = append(s.published[name], encode(map[string]any{"channel": state.TextOf([]byte(m.channel)), "value": scalarOf(m.body)}))
 	}
 }
 

@@ -27,16 +27,16 @@ package redistest
 
 import (
 	"github.com/deliverylint/deliverylint/deliverytest"
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
-var product = &step.Product{Name: "Redis", Port: 6379, Open: open}
+var backend = &op.Backend{Name: "Redis", Port: 6379, Open: open}
 
 // Addr returns the address of the server for p, in the form 127.0.0.1:PORT. Call it in Start.
 // The server accepts any credentials, and has the databases 0 to 1023.
 // Once Start has called Addr, a program also reaches that server at port 6379 of any host.
 func Addr(p *deliverytest.Process) string {
-	_, addr := attach(step.HostOf(p))
+	_, addr := attach(op.HostOf(p))
 	return addr
 }
 
@@ -46,7 +46,7 @@ func Addr(p *deliverytest.Process) string {
 //
 // The command runs only once, and not again for a replica or after a crash. SELECT applies to the later calls.
 func Seed(p *deliverytest.Process, words ...string) {
-	host := step.HostOf(p)
+	host := op.HostOf(p)
 	if c, _ := attach(host); c != nil {
 		if err := c.seed(words); err != nil {
 			host.Refuse("redistest.Seed: " + err.Error())
@@ -55,8 +55,8 @@ func Seed(p *deliverytest.Process, words ...string) {
 }
 
 // attach returns nil if the run has ended.
-func attach(host step.Host) (*client, string) {
-	attached, addr := host.Attach(product)
+func attach(host op.Host) (*client, string) {
+	attached, addr := host.Attach(backend)
 	c, _ := attached.(*client)
 	if c != nil {
 		c.naming.Store(&naming{host.IsWord})

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/result"
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
 // This file describes requests and their replies for the gate.
@@ -57,32 +57,32 @@ func (r request) takes(k key) bool {
 }
 
 // step returns r without its session and its lock. Its text has no values, since those may be secret.
-func (r request) step(n *naming) step.Step {
+func (r request) step(n *naming) op.Operation {
 	if r.role() == publish {
 		words := r.commands[0].words
-		return step.Publishing(step.Message{Topic: words[1], Body: []byte(words[2])}, step.NoRisk)
+		return op.Publishing(op.Message{Topic: words[1], Body: []byte(words[2])}, op.NoRisk)
 	}
 	var texts, shapes []string
 	for _, c := range r.commands {
 		if c.role != housekeeping {
-			texts = append(texts, c.describe(func(k key) string { return result.TextOf([]byte(k.name)) }))
+			texts = append(texts, c.describe(func(k key) string { return state.TextOf([]byte(k.name)) }))
 			shapes = append(shapes, c.describe(n.family))
 		}
 	}
-	s := step.Step{Kind: step.Query, Name: "EXEC"}
+	o := op.Operation{Kind: op.Query, Name: "EXEC"}
 	if r.isTx {
 		texts, shapes = slices.Concat([]string{"MULTI"}, texts, []string{"EXEC"}), append(slices.Compact(shapes), "EXEC")
 	} else {
-		s.Name = r.commands[0].plainVerb()
+		o.Name = r.commands[0].plainVerb()
 	}
-	s.Text, s.Shape = result.Short(strings.Join(texts, "; ")), strings.Join(shapes, "; ")
+	o.Text, o.Shape = state.Short(strings.Join(texts, "; ")), strings.Join(shapes, "; ")
 	if keys := r.keys(); len(keys) > 0 {
-		s.Name += " " + n.family(keys[0])
+		o.Name += " " + n.family(keys[0])
 	}
 	if r.role() == write {
-		s.Kind, s.CommitsItself, s.IsAtomic = step.Write, true, true
+		o.Kind, o.Autocommits, o.IsAtomic = op.Write, true, true
 	}
-	return s
+	return o
 }
 
 // plainVerb is the same for a script that comes by its checksum.
@@ -118,22 +118,22 @@ func (c cmd) script() string {
 }
 
 // answer returns what the gate is told of a reply, given the number of keys that r has changed.
-func (r request) answer(reply value, changed int) step.Answer {
+func (r request) answer(reply value, changed int) op.Response {
 	if reply.isFailure() {
-		return step.Answer{HasFailed: true, Remark: "Redis answers: " + result.Short(reply.text)}
+		return op.Response{HasFailed: true, Remark: "Redis answers: " + state.Short(reply.text)}
 	}
-	a := step.Answer{Rows: reply.count(), Digest: reply.digest(0)}
+	response := op.Response{Rows: reply.count(), Digest: reply.digest(0)}
 	switch r.role() {
 	case publish:
-		return step.Answer{Outcome: step.Stored}
+		return op.Response{Outcome: op.Stored}
 	case write:
 		if isList := len(reply.items) > 0 && !r.isTx; isList { // a script may only return the work that it has found
-			a.Rows = max(a.Rows, changed)
+			response.Rows = max(response.Rows, changed)
 		} else {
-			a.Rows = changed
+			response.Rows = changed
 		}
 	}
-	return a
+	return response
 }
 
 // count returns the number of things that v reports. A null, an empty list, a zero and the time left of no key report none.

@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
 // A server is that of one run.
@@ -33,9 +33,9 @@ type server struct {
 	frozen   time.Time
 }
 
-var _ step.Store = (*server)(nil)
+var _ op.Store = (*server)(nil)
 
-func open() (step.Server, error) {
+func open() (op.Server, error) {
 	s, err := start()
 	if err != nil {
 		return nil, err
@@ -66,7 +66,7 @@ func start() (*server, error) {
 	return s, nil
 }
 
-func (s *server) Connect(gate step.Gate, addr *net.TCPAddr) step.Client {
+func (s *server) Connect(gate op.Gate, addr *net.TCPAddr) op.Client {
 	c := &client{server: s, gate: gate, addr: addr}
 	c.naming.Store(&naming{isWord: func(string) bool { return false }}) // until it is attached to its host
 	return c
@@ -105,7 +105,7 @@ func (s *server) Freeze() error {
 }
 
 // Copy gives each key the time that it had left at Freeze.
-func (s *server) Copy() (step.Store, error) {
+func (s *server) Copy() (op.Store, error) {
 	c, err := start()
 	if err != nil {
 		return nil, err
@@ -131,11 +131,11 @@ func (s *server) Copy() (step.Store, error) {
 	return c, nil
 }
 
-// Vary has nothing to do, since the result has no value that the server generates.
-func (s *server) Vary() error { return nil }
+// OffsetSequences has nothing to do, since the result has no value that the server generates.
+func (s *server) OffsetSequences() error { return nil }
 
-// Age lets the obstacles expire, however much time is to pass.
-func (s *server) Age(time.Duration, []time.Time) error {
+// ShiftTimes lets the obstacles expire, however much time is to pass.
+func (s *server) ShiftTimes(time.Duration, []time.Time) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	now := time.Now()

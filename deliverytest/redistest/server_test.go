@@ -8,10 +8,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
-func rowsOf(t *testing.T, s step.Store) string {
+func rowsOf(t *testing.T, s op.Store) string {
 	t.Helper()
 	tables, err := s.Rows()
 	if err != nil {
@@ -25,7 +25,7 @@ func rowsOf(t *testing.T, s step.Store) string {
 	return strings.Join(lines, "; ")
 }
 
-func expectRows(t *testing.T, s step.Store, want string) {
+func expectRows(t *testing.T, s op.Store, want string) {
 	t.Helper()
 	if got := rowsOf(t, s); got != want {
 		t.Errorf("the rows are %s\nwant %s", got, want)
@@ -126,7 +126,7 @@ func TestAge(t *testing.T) {
 		p := newProcess(t, s, nil)
 		p.send(keys + commands)
 		before := rowsOf(t, s)
-		if err := s.Age(25*time.Hour, nil); err != nil {
+		if err := s.ShiftTimes(25*time.Hour, nil); err != nil {
 			t.Fatal(err)
 		}
 		if got := p.send("MGET aa bb day ever"); got != want {
@@ -141,7 +141,7 @@ func TestAgeTellsTrackingClients(t *testing.T) {
 	s := newServer(t)
 	p := newProcess(t, s, nil)
 	p.send("HELLO 3; SET lock 1 EX 60; CLIENT TRACKING ON; GET lock")
-	if err := s.Age(time.Hour, nil); err != nil {
+	if err := s.ShiftTimes(time.Hour, nil); err != nil {
 		t.Fatal(err)
 	}
 	if pushed, err := p.conn.next(); show([]value{pushed}, "") != "[invalidate [lock]]" {

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
 // This file carries one connection through the proxy.
@@ -109,7 +109,7 @@ func (s *session) greet() (*bufio.Reader, error) {
 	case first[0] != handshake:
 		return from, nil
 	}
-	s.peer = step.EndTLS(peeked{s.socket, from})
+	s.peer = op.EndTLS(peeked{s.socket, from})
 	switch err, alert := s.peer.(*tls.Conn).Handshake(), new(net.OpError); {
 	case errors.As(err, &alert) && alert.Op == "remote error":
 		return nil, errors.New("it asks for TLS, and only a program that the test builds accepts its certificate. Turn TLS off")
@@ -204,17 +204,17 @@ func (s *session) commit() error {
 // perform does with r what the gate says, and returns the reply that the client has got.
 func (s *session) perform(r request) (reply value, err error) {
 	verdict, after := s.askGate(r)
-	answer := step.Answer{HasFailed: true}
+	answer := op.Response{HasFailed: true}
 	switch verdict {
-	case step.Cut:
+	case op.Cut:
 		return reply, errOver
-	case step.Down:
+	case op.Down:
 		after(answer)
-		step.Reset(s.socket)
+		op.Reset(s.socket)
 		return reply, errOver
-	case step.Fail:
-		if reply = (value{kind: failure, text: "ERR " + step.InjectedFailure}); r.isTx {
-			reply.text = "EXECABORT Transaction discarded because of: " + step.InjectedFailure
+	case op.Fail:
+		if reply = (value{kind: failure, text: "ERR " + op.InjectedFailure}); r.isTx {
+			reply.text = "EXECABORT Transaction discarded because of: " + op.InjectedFailure
 			_, err = s.backend.do("DISCARD")
 		}
 	default:
@@ -226,10 +226,10 @@ func (s *session) perform(r request) (reply value, err error) {
 	switch verdict := after(answer); {
 	case err != nil:
 		return reply, err
-	case verdict == step.Fail:
-		step.Reset(s.socket)
+	case verdict == op.Fail:
+		op.Reset(s.socket)
 		return reply, errOver
-	case verdict == step.Cut:
+	case verdict == op.Cut:
 		return reply, errOver
 	}
 	s.reply(reply)
@@ -241,9 +241,9 @@ const shortestTimeout = time.Second
 
 // askGate returns what becomes of r. A request is lost if its client has given up on it while the gate
 // held it back. That client repeats it, and the length of a pause must not decide whether it runs twice.
-func (s *session) askGate(r request) (step.Verdict, step.After) {
+func (s *session) askGate(r request) (op.Verdict, op.After) {
 	if r.role() == housekeeping {
-		return step.Pass, step.Unchanged
+		return op.Pass, op.Unchanged
 	}
 	described, asked := r.step(s.naming.Load()), time.Now()
 	described.Session = s
@@ -251,8 +251,8 @@ func (s *session) askGate(r request) (step.Verdict, step.After) {
 	verdict, after := s.gate.Before(described)
 	select {
 	case <-s.hungUp:
-		if verdict == step.Pass && time.Since(asked) > shortestTimeout {
-			return step.Down, after
+		if verdict == op.Pass && time.Since(asked) > shortestTimeout {
+			return op.Down, after
 		}
 	default:
 	}

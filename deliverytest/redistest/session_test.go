@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step/steptest"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op/optest"
 )
 
 func TestProxy(t *testing.T) {
@@ -31,12 +31,12 @@ func TestProxy(t *testing.T) {
 		return reply, err
 	}
 	for _, commands := range []string{"RPUSH n 1", "MULTI; RPUSH n 1; EXEC", "EVAL redis.call('RPUSH','n',1) 0"} {
-		err := steptest.TestProxy(product, steptest.Probe{
-			Write: func(_ step.Client, addr string) error {
+		err := optest.TestProxy(backend, optest.Probe{
+			Write: func(_ op.Client, addr string) error {
 				_, err := last(addr, commands)
 				return err
 			},
-			Count: func(_ step.Client, addr string) (int, error) {
+			Count: func(_ op.Client, addr string) (int, error) {
 				reply, err := last(addr, "LLEN n")
 				if err != nil {
 					return 0, err
@@ -86,25 +86,25 @@ func TestTextsHaveNoValues(t *testing.T) {
 		t.Errorf("HELLO gets %s", hello)
 	}
 	p.send("SET token:1 secret EX 9 NX; MULTI; AUTH secret; HSET user:1 password secret; EXEC; EVAL return(1) 1 job:1 secret")
-	got := p.each(func(s step.Step, _ step.Answer) string { return s.Text + " | " + s.Shape })
+	got := p.each(func(o op.Operation, _ op.Response) string { return o.Text + " | " + o.Shape })
 	if want := "SET token:1 NX | SET token:* NX, MULTI; HSET user:1; EXEC | HSET user:*; EXEC, EVAL 930269f job:1 | EVAL 930269f job:*"; got != want {
 		t.Errorf("got %s\nwant %s", got, want)
 	}
 }
 
 func TestFailureKeepsTheConnection(t *testing.T) {
-	p := newProcess(t, newServer(t), func(s step.Step) step.Verdict {
-		if strings.HasSuffix(s.Name, " bad") {
-			return step.Fail
+	p := newProcess(t, newServer(t), func(o op.Operation) op.Verdict {
+		if strings.HasSuffix(o.Name, " bad") {
+			return op.Fail
 		}
-		return step.Pass
+		return op.Pass
 	})
 	p.expect("INCR aa; INCR bad; INCR aa; MULTI; INCR bad; INCR aa; EXEC; MGET aa bad", "1; ERR; 2; OK; QUEUED; QUEUED; EXECABORT; [2 nil]")
 }
 
 func TestOutageEndsTheConnection(t *testing.T) {
 	s := newServer(t)
-	p := newProcess(t, s, func(step.Step) step.Verdict { return step.Down })
+	p := newProcess(t, s, func(op.Operation) op.Verdict { return op.Down })
 	if reply, err := p.conn.ask("INCR", "n"); err == nil {
 		t.Errorf("got the reply %v", reply)
 	}
@@ -114,10 +114,10 @@ func TestOutageEndsTheConnection(t *testing.T) {
 func TestClientThatHasGone(t *testing.T) {
 	for delay, want := range map[time.Duration]string{0: `redis:aa {"key":"aa","value":1}`, shortestTimeout + 200*time.Millisecond: ""} {
 		s, asked := newServer(t), make(chan bool)
-		p := newProcess(t, s, func(step.Step) step.Verdict {
+		p := newProcess(t, s, func(op.Operation) op.Verdict {
 			close(asked)
 			time.Sleep(delay)
-			return step.Pass
+			return op.Pass
 		})
 		if err := p.conn.send([]string{"INCR", "aa"}); err != nil {
 			t.Fatal(err)
@@ -170,7 +170,7 @@ func TestLocks(t *testing.T) {
 	} {
 		p := newProcess(t, s, nil)
 		p.send(commands)
-		if got := p.each(func(s step.Step, _ step.Answer) string { return fmt.Sprint(s.Lock, " ", s.Unlocks) }); got != want {
+		if got := p.each(func(o op.Operation, _ op.Response) string { return fmt.Sprint(o.Lock, " ", o.Unlocks) }); got != want {
 			t.Errorf("%s gives %q, want %q", commands, got, want)
 		}
 	}

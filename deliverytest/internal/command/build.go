@@ -14,7 +14,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/closed"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/sandbox"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/scratch"
 )
 
@@ -32,8 +32,8 @@ type Binary struct {
 	Path string
 	// Root is the directory of the module that it was built from, if that is known.
 	Root string
-	// IsClosed reports whether it has the hooks of package closed.
-	IsClosed bool
+	// IsSandboxed reports whether it has the hooks of package closed.
+	IsSandboxed bool
 }
 
 // A Builder builds each source once. Its zero value is ready for use.
@@ -45,7 +45,7 @@ type Builder struct {
 
 // A listed is a package in the output of go list.
 type listed struct {
-	closed.Package
+	sandbox.Package
 	Name, Root string
 	EmbedFiles []string
 	Module     struct {
@@ -139,21 +139,21 @@ func compile(s Source, packages []listed, binary string) (err error) {
 		}
 		tool, env = filepath.Join(newRoot, "bin", "go"), append(env, "GOROOT="+newRoot, "GOTOOLCHAIN=local")
 	}
-	var standard []closed.Package
+	var standard []sandbox.Package
 	for _, p := range packages {
 		if p.Standard {
 			p.Dir = newRoot + strings.TrimPrefix(p.Dir, root)
 			standard = append(standard, p.Package)
 		}
 	}
-	overlay, err := closed.Overlay(dir, standard)
+	overlay, err := sandbox.Overlay(dir, standard)
 	if err != nil {
 		return err
 	}
 	cmd := goCommand(tool, s, "build", "-overlay", overlay, "-o", binary)
 	cmd.Env = append(cmd.Environ(), env...)
 	if _, err = run(cmd); err != nil && (strings.Contains(err.Error(), "# net\n") || strings.Contains(err.Error(), "# crypto/x509\n")) {
-		return fmt.Errorf("%s.\n%w", closed.Unsupported, err)
+		return fmt.Errorf("%s.\n%w", sandbox.Unsupported, err)
 	}
 	return err
 }

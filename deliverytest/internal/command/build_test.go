@@ -18,8 +18,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/closed"
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/sandbox"
 )
 
 func must[T any](v T, err error) T {
@@ -31,7 +31,7 @@ func must[T any](v T, err error) T {
 
 var escape = must(filepath.Abs("testdata/escape"))
 
-// A witness has a listener of each kind, and records what reaches them. It is a [closed.Owner] too.
+// A witness has a listener of each kind, and records what reaches them. It is a [sandbox.Owner] too.
 type witness struct {
 	addresses []string
 	port      int
@@ -47,8 +47,8 @@ func (w *witness) add(list *[]string, text string) {
 	*list = append(*list, text)
 }
 
-func (w *witness) Listen(int) int                              { return w.port }
-func (w *witness) Refused(a closed.Address, _ closed.Decision) { w.add(&w.refused, a.Network) }
+func (w *witness) Listen(int) int                                { return w.port }
+func (w *witness) Refused(a sandbox.Address, _ sandbox.Decision) { w.add(&w.refused, a.Network) }
 
 func accept(t *testing.T, l net.Listener, serve func(net.Conn)) string {
 	t.Cleanup(func() { l.Close() })
@@ -83,7 +83,7 @@ func newWitness(t *testing.T) *witness {
 	foreign.StartTLS()
 	t.Cleanup(foreign.Close)
 	w.addresses = []string{stream("tcp", "127.0.0.1:0"), packets("udp", "127.0.0.1:0"), stream("unix", dir+"/s"), packets("unixgram", dir+"/g"), foreign.Listener.Addr().String()}
-	w.secure = accept(t, must(net.Listen("tcp", "127.0.0.1:0")), func(conn net.Conn) { step.EndTLS(conn).(*tls.Conn).Handshake() })
+	w.secure = accept(t, must(net.Listen("tcp", "127.0.0.1:0")), func(conn net.Conn) { op.EndTLS(conn).(*tls.Conn).Handshake() })
 	port := must(ReserveFree())
 	t.Cleanup(port.Release)
 	w.port = port.Number
@@ -93,16 +93,16 @@ func newWitness(t *testing.T) *witness {
 // check runs the program with the given settings, and then sends "end" to each listener, which so has had all that came before.
 func (w *witness) check(t *testing.T, binary Binary, settings []string, seen, refused string) {
 	own := map[string]string{"localhost:80": Address(w.port), "pay.test:443": w.secure}
-	policy := &closed.Policy{
+	policy := &sandbox.Policy{
 		Settings: append(settings, w.addresses[4]),
-		Own:      func(a closed.Address) string { return own[a.String()] }, Usual: func(closed.Address) string { return "" },
+		Own:      func(a sandbox.Address) string { return own[a.String()] }, Usual: func(sandbox.Address) string { return "" },
 	}
-	network := must(closed.NewNetwork(policy, w))
+	network := must(sandbox.NewNetwork(policy, w))
 	defer network.Close()
 	file := filepath.Join(t.TempDir(), "addresses")
 	os.WriteFile(file, []byte(strings.Join(w.addresses, " ")), 0o600)
 	cmd := exec.Command(binary.Path, file)
-	cmd.Env = network.Env(step.Fingerprint())
+	cmd.Env = network.Env(op.Fingerprint())
 	if out, err := cmd.CombinedOutput(); err != nil || string(out) != "itself\nown-address\ntls\nown-roots\n" {
 		t.Errorf("the program prints %q, and ends with %v", out, err)
 	}
@@ -173,7 +173,7 @@ func TestOpen(t *testing.T) {
 	} {
 		var b Builder
 		binary, err := b.Build(c.Source)
-		if got := fmt.Sprintf("closed: %v, %v", binary.IsClosed, err); !strings.Contains(got, c.want) {
+		if got := fmt.Sprintf("closed: %v, %v", binary.IsSandboxed, err); !strings.Contains(got, c.want) {
 			t.Errorf("%+v: got %q, want %q", c.Source, got, c.want)
 		}
 		b.Close()

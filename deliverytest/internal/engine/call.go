@@ -9,8 +9,8 @@ import (
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/idle"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/judge"
-	"github.com/deliverylint/deliverylint/deliverytest/internal/result"
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
 // This file calls the code under test, and limits its time.
@@ -97,7 +97,7 @@ func (r *run) prepare(name string, f func() error) error {
 func (r *run) begin(p *Process, w *work) *call {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	name, task := "the handler", r.subject.task(p, w)
+	name, task := "the handler", r.system.task(p, w)
 	if w.IsRelay {
 		name = "the relay"
 	}
@@ -113,9 +113,9 @@ func (r *run) begin(p *Process, w *work) *call {
 		var panicErr *panicError
 		switch {
 		case p.Phase == idle.Ended, !errors.As(err, &panicErr):
-			return r.subject.finish(p, w, err)
+			return r.system.finish(p, w, err)
 		case r.fault.IsInjected(): // as MustExec does; the process dies and is started again
-			r.story.Event(p.name, "panics: "+panicErr.value, "")
+			r.trace.Event(p.name, "panics: "+panicErr.value, "")
 			p.end()
 			return errEnded
 		}
@@ -125,7 +125,7 @@ func (r *run) begin(p *Process, w *work) *call {
 
 // gets adds to the story that p gets a message. The caller holds r.mu.
 func (r *run) gets(p *Process, message int) {
-	r.story.Event(p.name, fmt.Sprintf("gets %s: %s", r.Question.NameOf(message), result.Short(r.Messages[message])), "")
+	r.trace.Event(p.name, fmt.Sprintf("gets %s: %s", r.Method.NameOf(message), state.Short(r.Messages[message])), "")
 }
 
 // await waits for the end of c, and returns the problem of the run.
@@ -161,10 +161,10 @@ func (r *run) checkTime(c *call, multiple time.Duration) error {
 	if late := r.outdated.Load(); late != nil && late != r {
 		return r.giveUp(judge.Misuse, errOutdated.Error())
 	}
-	var s subject
+	var s system
 	var isOpening bool
 	r.locked(func() {
-		if s, isOpening = r.subject, r.isOpening; c.began.Before(r.opened) {
+		if s, isOpening = r.system, r.isOpening; c.began.Before(r.opened) {
 			c.began = r.opened
 		}
 	})
@@ -177,7 +177,7 @@ func (r *run) checkTime(c *call, multiple time.Duration) error {
 // whyStuck returns what is known of the reason for a timeout. otherwise applies to a live process that waits for no server.
 func (r *run) whyStuck(otherwise string) string {
 	for _, server := range r.all() {
-		if d, ok := server.(step.Diagnoser); ok && d.WhyStuck() != "" {
+		if d, ok := server.(op.Diagnoser); ok && d.WhyStuck() != "" {
 			return ". " + d.WhyStuck()
 		}
 	}

@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/judge"
-	"github.com/deliverylint/deliverylint/deliverytest/internal/result"
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
 // This file limits a test to one flow, which ends at the topics in StopAt.
@@ -17,7 +17,7 @@ import (
 // maxTopics limits a list in an error, since a topic may be named after an entity.
 const maxTopics = 10
 
-var _ step.Stopper = gate{}
+var _ op.Stopper = gate{}
 
 func (g gate) StopsAt(topic string) bool {
 	r := g.run
@@ -31,7 +31,7 @@ func (g gate) StopsAt(topic string) bool {
 
 // selects reports whether one of the patterns matches a topic.
 func selects(patterns []string, topic string) bool {
-	return result.Patterns(patterns)(result.Topic+topic, "")
+	return state.Patterns(patterns)(state.TopicPrefix+topic, "")
 }
 
 // checkStopAt returns an error if a pattern has stopped nothing in r, which is undisturbed.
@@ -61,8 +61,8 @@ func (r *run) suggestStopAt(err error) error {
 	}
 	var topics []string
 	for _, l := range r.current.linksTo(isBroker) {
-		if e, ok := l.Client.(step.Echoer); ok {
-			topics = append(topics, e.Echoes()...)
+		if e, ok := l.Client.(op.SelfConsumer); ok {
+			topics = append(topics, e.OwnTopics()...)
 		}
 	}
 	topics = slices.DeleteFunc(topics, func(topic string) bool { return selects(r.StopAt, topic) })
@@ -79,7 +79,7 @@ var wildcard = regexp.MustCompile(`[*?[\\]`)
 // patternsFor returns, in order, a pattern for each of the first topics.
 func patternsFor(topics []string) (patterns []string) {
 	for _, topic := range topics {
-		patterns = append(patterns, result.Topic+wildcard.ReplaceAllString(topic, `\$0`))
+		patterns = append(patterns, state.TopicPrefix+wildcard.ReplaceAllString(topic, `\$0`))
 	}
 	slices.Sort(patterns)
 	patterns = slices.Compact(patterns)

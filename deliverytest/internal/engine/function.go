@@ -10,9 +10,9 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/fault"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/idle"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/judge"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/plan"
-	"github.com/deliverylint/deliverylint/deliverytest/internal/result"
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
 // A function is the [subject] whose handler and relay the test calls. It has done all when they return.
@@ -21,25 +21,25 @@ type function struct{ *run }
 // maxRounds leaves a relay room for an outage, with a backoff after each attempt.
 const maxRounds = 120
 
-func (f function) statement(p *Process, s step.Step) (idle.Request, fault.Kind) {
-	return idle.Request{Step: s}, f.admit(p, s)
+func (f function) statement(p *Process, o op.Operation) (idle.Request, fault.Kind) {
+	return idle.Request{Operation: o}, f.admit(p, o)
 }
 
-func (f function) workFor(p *Process, s step.Step) *work {
-	if p.Phase == idle.Resting {
+func (f function) workFor(p *Process, o op.Operation) *work {
+	if p.Phase == idle.Idle {
 		f.giveUpLocked(judge.Misuse, fmt.Sprintf("this step ran although no handler was running: %s\n"+
 			"Work that goes on after the acknowledgement is lost in a crash, so do it before the handler returns.\n"+
-			"If it belongs to a relay, do not run its loop, not even for a limited time, but pass one round to Process.Relay", result.Short(s.Text)))
+			"If it belongs to a relay, do not run its loop, not even for a limited time, but pass one round to Process.Relay", state.Short(o.Text)))
 		return nil
 	}
-	if p.work != nil && p.work.IsRelay && s.Kind == step.Publish { // it may send only after a fault
-		f.relay.Steps = append(slices.Clip(f.relay.Steps), s)
+	if p.work != nil && p.work.IsRelay && o.Kind == op.Publish { // it may send only after a fault
+		f.relay.Operations = append(slices.Clip(f.relay.Operations), o)
 	}
 	return p.work // Start has none, and so gets no faults
 }
 
-func (f function) hang(p *Process, s step.Step) {
-	if s.Kind == step.Publish && slices.ContainsFunc(p.links, isBroker) { // only a real client may let it go on without an answer
+func (f function) hang(p *Process, o op.Operation) {
+	if o.Kind == op.Publish && slices.ContainsFunc(p.links, isBroker) { // only a real client may let it go on without an answer
 		f.sleepUnlocked(p, idle.Reaction)
 	}
 }
@@ -53,7 +53,7 @@ func (f function) task(p *Process, w *work) func() error {
 			}
 			return err
 		}
-		f.story.Event(p.name, "runs its relay", "")
+		f.trace.Event(p.name, "runs its relay", "")
 	} else {
 		f.gets(p, w.Message)
 	}
@@ -66,7 +66,7 @@ func (f function) task(p *Process, w *work) func() error {
 			w.hasReturned = p.Phase != idle.Ended
 			p.Acts(time.Now())
 		})
-		p.awaitRest(f.quiet) // the run keeps any problem
+		p.awaitIdle(f.quiet) // the run keeps any problem
 		return err
 	}
 }
@@ -83,22 +83,22 @@ func (f function) finish(p *Process, w *work, err error) error {
 	switch {
 	case p.Phase == idle.Ended && w.hasReturned: // the crash has come after the answer
 		if err == nil {
-			f.story.Event(p.name, "had returned nil by then, without waiting for that", "")
+			f.trace.Event(p.name, "had returned nil by then, without waiting for that", "")
 		}
 		return err
 	case p.Phase == idle.Ended: // a dead process returns nothing
 		return errEnded
 	case err != nil:
-		f.story.Event(p.name, "returns the error: "+result.Short(err.Error()), "")
+		f.trace.Event(p.name, "returns the error: "+state.Short(err.Error()), "")
 	case w.IsRelay: // a round has no acknowledgement
 	case f.fault.MeetReturn(w.Work):
-		f.story.Event(p.name, "returns nil", "the process CRASHES before its acknowledgement")
+		f.trace.Event(p.name, "returns nil", "the process CRASHES before its acknowledgement")
 		p.end()
 		return errEnded
 	default:
-		f.story.Event(p.name, "returns nil", "")
+		f.trace.Event(p.name, "returns nil", "")
 	}
-	if p.Phase = idle.Resting; p.isSevered { // it is up to main to connect to the broker again
+	if p.Phase = idle.Idle; p.lostConfirmation { // it is up to main to connect to the broker again
 		p.end()
 	}
 	return err
@@ -106,7 +106,7 @@ func (f function) finish(p *Process, w *work, err error) error {
 
 func (function) mayLease() bool { return true }
 
-func (function) awaited([]result.Result) []result.Result { return nil }
+func (function) awaited([]state.Snapshot) []state.Snapshot { return nil }
 
 func (f function) perform(w *work) (refusal, err error) {
 	p, err := f.live(nil)
@@ -120,37 +120,37 @@ func (f function) perform(w *work) (refusal, err error) {
 	return c.err, nil
 }
 
-func (f function) settle(message int, want []result.Result) error {
+func (f function) settle(message int, want []state.Snapshot) error {
 	_, err := f.drain(relaying(message), want)
 	return err
 }
 
 // drain runs the relay until a round does nothing. Unless the result is then one of want, it lets time pass, and goes
 // on if that has helped. It returns the number of steps at the start, and at the end of each round that did something.
-func (f function) drain(w *work, want []result.Result) (ends []int, err error) {
+func (f function) drain(w *work, want []state.Snapshot) (ends []int, err error) {
 	ends = []int{0}
 	if p, err := f.live(nil); err != nil || !p.hasRelay() {
 		return ends, err
 	}
 	before, err := f.snapshot()
-	for round, hasAged := 0, false; err == nil; round++ {
+	for round, hasShifted := 0, false; err == nil; round++ {
 		if round == maxRounds {
 			return ends, f.giveUp(judge.TimedOut, fmt.Sprintf("the relay still publishes or changes something after %d rounds", maxRounds))
 		}
 		w.hasTried = false
 		_, err = f.perform(w)
-		var after result.Result
+		var after state.Snapshot
 		switch after, err = f.snapshotUnless(err); {
 		case err != nil:
 		case w.hasTried, len(f.diff(before, after)) > 0:
-			hasAged, ends = false, append(ends, len(w.Steps))
+			hasShifted, ends = false, append(ends, len(w.Operations))
 			f.locked(func() { f.hasRelayed = true })
-		case want == nil, len(f.harms(want, after)) == 0:
+		case want == nil, len(f.differences(want, after)) == 0:
 			return ends, nil
-		case !hasAged:
-			hasAged, err = true, f.age(anHour)
-		case f.mayHoldLongLease(f.harms(want, after)):
-			err = f.age(aDay)
+		case !hasShifted:
+			hasShifted, err = true, f.shiftTimes(anHour)
+		case f.mayHoldLongLease(f.differences(want, after)):
+			err = f.shiftTimes(aDay)
 		default:
 			return ends, nil
 		}
@@ -184,7 +184,7 @@ func (f function) relayWork(message int) (*work, error) {
 
 func (f function) checkTime(c *call, multiple time.Duration) error {
 	f.mu.Lock()
-	limit, isRace, isRelay := f.watch.Timeout+f.watch.Lateness, f.rivals != nil, f.turn != nil && f.turn.work != nil && f.turn.work.IsRelay
+	limit, isRace, isRelay := f.watch.Timeout+f.watch.ResponseDelay, f.rivals != nil, f.turn != nil && f.turn.work != nil && f.turn.work.IsRelay
 	f.mu.Unlock()
 	hint := ""
 	switch {
@@ -198,14 +198,14 @@ func (f function) checkTime(c *call, multiple time.Duration) error {
 	return f.giveUp(judge.TimedOut, c.overdue(limit)+f.whyStuck(hint))
 }
 
-func (f function) deliverOnce() (ref reference, err error) {
+func (f function) deliverOnce() (ref faultFreeRun, err error) {
 	now, err := f.snapshot()
-	ref.results = append(ref.results, now)
+	ref.snapshots = append(ref.snapshots, now)
 	relayActs, hasRows := false, false
 	for i := 0; i < len(f.Messages) && err == nil; i++ {
 		w, relay := handling(i), relaying(i)
 		if refusal, err := f.perform(w); err != nil || refusal != nil {
-			return ref, cmp.Or(err, fmt.Errorf("%s fails: %w", f.Question.NameOf(i), refusal))
+			return ref, cmp.Or(err, fmt.Errorf("%s fails: %w", f.Method.NameOf(i), refusal))
 		}
 		handled, err := f.snapshot()
 		if err != nil {
@@ -217,13 +217,13 @@ func (f function) deliverOnce() (ref reference, err error) {
 		}
 		// A relay that only marks its rows has sent nothing, or not through Publish.
 		isNew := func(source string) bool { return !slices.Contains(handled.Sources(), source) }
-		relayActs = relayActs || slices.ContainsFunc(relay.Steps, step.Step.Sends) || slices.ContainsFunc(now.Sources(), isNew)
+		relayActs = relayActs || slices.ContainsFunc(relay.Operations, op.Operation.IsOutgoing) || slices.ContainsFunc(now.Sources(), isNew)
 		hasRows = hasRows || slices.ContainsFunc(handled.Sources(), func(source string) bool {
-			return result.IsOutbox(source) || judge.Relay{Steps: relay.Steps}.Uses(source, "")
+			return state.IsOutbox(source) || judge.Relay{Operations: relay.Operations}.Uses(source, "")
 		})
 		last := len(ends) - 1
-		ref.results, ref.Works = append(ref.results, now), append(ref.Works, plan.Work{
-			Handler: w.Routed(len(w.Steps)), Relay: relay.Routed(ends[last]), FirstRound: relay.Routed(ends[min(1, last)]), Acks: []string{step.Acknowledgement},
+		ref.snapshots, ref.Works = append(ref.snapshots, now), append(ref.Works, plan.Work{
+			Handler: w.Routed(len(w.Operations)), Relay: relay.Routed(ends[last]), FirstRound: relay.Routed(ends[min(1, last)]), Acks: []string{op.Acknowledgement},
 		})
 	}
 	switch {
@@ -238,8 +238,8 @@ func (f function) deliverOnce() (ref reference, err error) {
 
 var errIdleRelay = errors.New("the relay sends nothing. The handler may not have stored a row that it selects, or it may not send through Process.Publish")
 
-// makeFunctionReference sets t.reference.
-func (t *Test) makeFunctionReference() error {
+// makeFaultFreeRunOfFunction sets t.reference.
+func (t *Test) makeFaultFreeRunOfFunction() error {
 	r, err := t.newRun(t.template)
 	if err != nil {
 		return err
@@ -251,7 +251,7 @@ func (t *Test) makeFunctionReference() error {
 		_, err = r.spawn(nil, false)
 	}
 	if err == nil {
-		t.reference, err = r.undisturbed()
+		t.faultFreeRun, err = r.runFaultFree()
 	}
 	if err = cmp.Or(r.err(), err); err != nil {
 		return r.explain(cmp.Or(t.staleConnection(r), err))
@@ -259,15 +259,15 @@ func (t *Test) makeFunctionReference() error {
 	r.locked(func() { t.first, t.isShared, t.ended = r, r.hasCrossed, time.Now() })
 	t.HasRelay = r.current.hasRelay()
 	t.isRelayIdle = r.current.hasRelay() && !r.hasRelayed // it may be one that works only after a fault
-	handlers, relays := t.Steps()
-	t.isUnacknowledged = slices.ContainsFunc(slices.Concat(handlers, relays), func(s step.Step) bool { return s.Risk == step.Unconfirmed })
+	handlers, relays := t.Operations()
+	t.isUnacknowledged = slices.ContainsFunc(slices.Concat(handlers, relays), func(o op.Operation) bool { return o.Risk == op.Unconfirmed })
 	if err := t.learn(t.template); err != nil {
 		return err
 	}
-	if t.Setup != nil && !slices.ContainsFunc(handlers, step.Step.IsStatement) {
+	if t.Setup != nil && !slices.ContainsFunc(handlers, op.Operation.IsStatement) {
 		err = errors.New("the handler sends no statement through Process.URL. It may return early, or use another database. " + openAnew + ". If it needs none, leave out Setup")
 	}
-	return t.checkReference(err)
+	return t.checkFaultFreeRun(err)
 }
 
 // staleConnection returns an error if the run r has failed because the service has kept a connection to the template.
@@ -280,7 +280,7 @@ func (t *Test) staleConnection(r *run) error {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if w := r.current.work; w == nil || slices.ContainsFunc(w.Steps, step.Step.IsStatement) {
+	if w := r.current.work; w == nil || slices.ContainsFunc(w.Operations, op.Operation.IsStatement) {
 		return nil
 	}
 	return errors.New("the service uses a connection of Setup, or of an earlier call of Start. " + openAnew)

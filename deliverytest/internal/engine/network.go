@@ -7,11 +7,11 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/closed"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/command"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/idle"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/judge"
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/sandbox"
 )
 
 // This file connects the network of a closed command to its process.
@@ -32,7 +32,7 @@ func (t *Test) Notes() (notes []string) {
 	return notes
 }
 
-// A host is the [closed.Owner] of one command. In production, that has a machine of its own.
+// A host is the [sandbox.Owner] of one command. In production, that has a machine of its own.
 type host struct {
 	*Process
 	// listening holds the port that stands for each of its own. It is guarded by run.mu.
@@ -40,9 +40,9 @@ type host struct {
 }
 
 // newNetwork returns the network for c, which p closes when it has ended.
-func (p *Process) newNetwork(c Command) (*closed.Network, error) {
+func (p *Process) newNetwork(c Command) (*sandbox.Network, error) {
 	h := &host{p, map[int]int{}}
-	policy := &closed.Policy{Settings: slices.Concat(c.Env, c.Args), Own: h.own, Usual: p.usual}
+	policy := &sandbox.Policy{Settings: slices.Concat(c.Env, c.Args), Own: h.own, Usual: p.usual}
 	for from, to := range c.Routes {
 		route, err := p.route(from, to)
 		if err != nil {
@@ -50,21 +50,21 @@ func (p *Process) newNetwork(c Command) (*closed.Network, error) {
 		}
 		policy.Routes = append(policy.Routes, route)
 	}
-	return closed.NewNetwork(policy, h)
+	return sandbox.NewNetwork(policy, h)
 }
 
-func (p *Process) route(from, to string) (route closed.Route, err error) {
-	if route.From, err = closed.Parse(from); err != nil || to == "" {
+func (p *Process) route(from, to string) (route sandbox.Route, err error) {
+	if route.From, err = sandbox.Parse(from); err != nil || to == "" {
 		return route, err
 	}
-	target, err := closed.Parse(to)
+	target, err := sandbox.Parse(to)
 	switch {
 	case err != nil:
 		return route, fmt.Errorf("its target %w", err)
 	case route.From.IsPath() && to != from, target.IsPath() && to != from:
 		return route, fmt.Errorf("a Unix socket can only lead to itself")
 	case target.IsPath():
-		return closed.Route{From: target, To: to}, nil
+		return sandbox.Route{From: target, To: to}, nil
 	case target.Port == 0:
 		return route, fmt.Errorf("its target has no port")
 	}
@@ -81,17 +81,17 @@ func (p *Process) route(from, to string) (route closed.Route, err error) {
 
 // standIn returns the address of l, for a client that has meant another server of its kind.
 func (l *link) standIn() string {
-	if s, ok := l.Client.(step.StandIn); ok {
+	if s, ok := l.Client.(op.StandIn); ok {
 		s.StandIn()
 	}
 	return l.Addr()
 }
 
 // own returns the address of the handler, the proxy or the command that a stands for, or "".
-func (h *host) own(a closed.Address) string {
+func (h *host) own(a sandbox.Address) string {
 	for _, name := range []string{a.String(), a.Host} {
 		isServed := func(l *link) bool {
-			return l.product.IsWeb && l.product.Name == name && (name != a.Host || a.Port == 80 || a.Port == 443)
+			return l.backend.IsWeb && l.backend.Name == name && (name != a.Host || a.Port == 80 || a.Port == 443)
 		}
 		if served := h.linksTo(isServed); len(served) > 0 {
 			return served[0].Addr()
@@ -112,15 +112,15 @@ func (h *host) own(a closed.Address) string {
 }
 
 // usual returns the address of the run's server that usually has the port of a, or "". A broker must have been asked for in Start.
-func (p *Process) usual(a closed.Address) string {
+func (p *Process) usual(a sandbox.Address) string {
 	if p.run.Database.Port == a.Port {
 		p.Attach(p.run.Database)
 	}
-	found := p.linksTo(func(l *link) bool { return l.product.Port == a.Port && a.Port != 0 })
+	found := p.linksTo(func(l *link) bool { return l.backend.Port == a.Port && a.Port != 0 })
 	if len(found) == 0 {
 		return ""
 	}
-	p.run.traffic.notes.Store(fmt.Sprintf("%s leads to %s of the run", a, found[0].product.Name), true)
+	p.run.traffic.notes.Store(fmt.Sprintf("%s leads to %s of the run", a, found[0].backend.Name), true)
 	return found[0].standIn()
 }
 
@@ -165,22 +165,22 @@ func (h *host) Listen(port int) int {
 }
 
 // Refused ends the run, unless a is for telemetry. A program that is starting may also call itself before it listens, so that waits for its first message.
-func (h *host) Refused(a closed.Address, d closed.Decision) {
+func (h *host) Refused(a sandbox.Address, d sandbox.Decision) {
 	r := h.run
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	switch {
 	case h.Phase == idle.Ended && a.Port == r.Database.Port: // it was killed as it dialled, and so has got no proxy
-	case d == closed.Silence:
+	case d == sandbox.Silence:
 		r.traffic.notes.Store(fmt.Sprintf("%s is taken for telemetry, and is refused", a), true)
 	case !a.IsLocal():
-		r.giveUpLocked(judge.Misuse, closed.Refusal(a))
+		r.giveUpLocked(judge.Misuse, sandbox.Refusal(a))
 	case h.work == nil || h.Phase == idle.Starting:
 		if !slices.Contains(r.refused, a) {
 			r.refused = append(r.refused, a)
 		}
 	default:
-		r.refused = []closed.Address{a}
+		r.refused = []sandbox.Address{a}
 		r.checkRefused()
 	}
 }
@@ -189,7 +189,7 @@ func (h *host) Refused(a closed.Address, d closed.Decision) {
 func (r *run) refusal() string {
 	for _, a := range r.refused {
 		if _, isOwn := r.traffic.ownPorts.Load(a.Port); !isOwn {
-			return closed.Refusal(a)
+			return sandbox.Refusal(a)
 		}
 	}
 	return ""

@@ -3,13 +3,13 @@ package engine
 import (
 	"testing"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/closed"
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/sandbox"
 )
 
 func TestOnlyLiveProcessIsBlamedForDial(t *testing.T) {
 	for _, isKilled := range []bool{false, true} {
-		r, err := New(&Spec{Database: &step.Product{Port: 5432}}).newRun(nil)
+		r, err := New(&Spec{Database: &op.Backend{Port: 5432}}).newRun(nil)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -17,7 +17,7 @@ func TestOnlyLiveProcessIsBlamedForDial(t *testing.T) {
 		if isKilled {
 			r.locked(p.end)
 		}
-		(&host{Process: p}).Refused(closed.Address{Host: "db.test", Port: 5432}, closed.Refuse)
+		(&host{Process: p}).Refused(sandbox.Address{Host: "db.test", Port: 5432}, sandbox.Refuse)
 		if (r.err() == nil) != isKilled {
 			t.Errorf("with isKilled %v, the run has the problem %v", isKilled, r.err())
 		}

@@ -6,18 +6,18 @@ import (
 	"sync"
 	"time"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/closed"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/command"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/idle"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/judge"
-	"github.com/deliverylint/deliverylint/deliverytest/internal/result"
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/sandbox"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
 // A Handler handles the message with the given index.
 type Handler func(ctx context.Context, message int) error
 
-// A Process is one instance of the service, from its start to its crash or the end of the run. It is a [step.Host].
+// A Process is one instance of the service, from its start to its crash or the end of the run. It is a [op.Host].
 type Process struct {
 	run    *run
 	name   string // a letter
@@ -35,21 +35,21 @@ type Process struct {
 	cleanups []func()
 	links    []*link
 	// sessions counts the outstanding requests of each session that has any.
-	sessions map[step.Session]int
+	sessions map[op.Session]int
 	// missing is what the run is waiting for it to do.
-	missing    string
-	hasStepped bool
-	// isSevered reports whether a publish has cost it its connection, and signalled is the time of its SIGTERM, if any.
-	isSevered bool
-	signalled time.Time
-	// doomed is the name of the step that hangs until it crashes, and doomedAt the time at which that has come.
-	doomed   string
-	doomedAt time.Time
+	missing     string
+	hasOperated bool
+	// lostConfirmation reports whether a publish has cost it its connection, and signalled is the time of its SIGTERM, if any.
+	lostConfirmation bool
+	signalled        time.Time
+	// crashingAt is the name of the step that hangs until it crashes, and doomedAt the time at which that has come.
+	crashingAt    string
+	crashingSince time.Time
 
 	// Only a program has these. ports holds those on which its commands serve, and
 	// isHeld reports whether one of its routines has had to wait for a race to begin.
 	commands []*command.Command
-	networks []*closed.Network
+	networks []*sandbox.Network
 	reserved []*command.Port
 	ports    []int
 	isHeld   bool
@@ -58,9 +58,9 @@ type Process struct {
 	listeners map[int]*host
 }
 
-// A work is a [step.Work] in progress.
+// A work is a [op.Work] in progress.
 type work struct {
-	*step.Work
+	*op.Work
 	// For a function, hasTried reports whether the present round has published or met a fault, so that
 	// another must follow, and hasReturned whether its call has returned in a live process.
 	hasTried, hasReturned bool
@@ -71,14 +71,14 @@ type work struct {
 	// hasArrived reports whether the message has reached the broker, or the request the program.
 	hasArrived bool
 	// collected holds the messages of a backlog. While isCollecting is set, a Sender adds to them, and sends nothing.
-	collected    []step.Delivery
+	collected    []op.Delivery
 	isCollecting bool
 	// chances counts those that it has had at rest.
 	chances int
 }
 
-func handling(message int) *work { return &work{Work: step.NewWork(message, false)} }
-func relaying(message int) *work { return &work{Work: step.NewWork(message, true)} }
+func handling(message int) *work { return &work{Work: op.NewWork(message, false)} }
+func relaying(message int) *work { return &work{Work: op.NewWork(message, true)} }
 
 func (p *Process) is(phase idle.Phase) bool {
 	p.run.mu.Lock()
@@ -132,29 +132,29 @@ func (p *Process) Relay(round func(context.Context) error) {
 
 // Publish is a step that adds a message to the result, without a broker.
 func (p *Process) Publish(topic string, body any) error {
-	row, err := result.Message(body)
+	row, err := state.Message(body)
 	if err != nil {
 		p.run.giveUp(judge.Misuse, "the message to "+topic+" cannot be encoded: "+err.Error())
 		return err
 	}
-	s := step.Publishing(step.Message{Topic: topic}, step.NoRisk)
-	s.Server = "the broker"
-	return p.Step(s, func() error {
+	o := op.Publishing(op.Message{Topic: topic}, op.NoRisk)
+	o.Server = "the broker"
+	return p.Wrap(o, func() error {
 		p.run.locked(func() { p.run.addMessage(p, topic, row) })
 		return nil
 	})
 }
 
 var (
-	errInjected = errors.New(step.InjectedFailure)
+	errInjected = errors.New(op.InjectedFailure)
 	errEnded    = errors.New("deliverytest: the process has ended")
-	errorFor    = map[step.Verdict]error{step.Fail: errInjected, step.Cut: errEnded}
+	errorFor    = map[op.Verdict]error{op.Fail: errInjected, op.Cut: errEnded}
 )
 
-// Step makes call the step s, for which there is no proxy.
-func (p *Process) Step(s step.Step, call func() error) error {
+// Wrap makes call the step s, for which there is no proxy.
+func (p *Process) Wrap(o op.Operation, call func() error) error {
 	p.run.mu.Lock()
-	effect := p.run.admit(p, s)
+	effect := p.run.admit(p, o)
 	p.run.mu.Unlock()
 	if err := errorFor[effect.Before]; err != nil {
 		return err
@@ -165,8 +165,8 @@ func (p *Process) Step(s step.Step, call func() error) error {
 	return errorFor[effect.After]
 }
 
-// A state is data of the test that outlasts a crash.
-type state struct {
+// A sharedState is data of the test that outlasts a crash.
+type sharedState struct {
 	once  sync.Once
 	value any
 	read  func() (any, error)
@@ -177,7 +177,7 @@ func (p *Process) State(name string, create func() (value any, read func() (any,
 	r := p.run
 	r.mu.Lock()
 	if r.states[name] == nil {
-		r.states[name] = new(state)
+		r.states[name] = new(sharedState)
 	}
 	s := r.states[name]
 	r.mu.Unlock()

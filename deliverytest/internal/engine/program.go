@@ -9,8 +9,8 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/fault"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/idle"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/judge"
-	"github.com/deliverylint/deliverylint/deliverytest/internal/result"
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
 // A program is the [subject] that runs by itself. The test gives it a message, and waits for its rest.
@@ -25,35 +25,35 @@ type program struct {
 }
 
 // becomeProgram makes a program with the given habits the subject of r.
-func (r *run) becomeProgram(habits *idle.Habits) {
+func (r *run) becomeProgram(profile *idle.Profile) {
 	r.become(&program{run: r}, 20*time.Second, 6) // the test must wait out its backoff
-	r.watch.Habits, r.relay.IsConcurrent, r.relay.ReadsOutbox = habits, true, habits.ReadsOutbox()
-	r.relay.Steps = append(r.relay.Steps, habits.Routines()...)
+	r.watch.Profile, r.relay.IsConcurrent, r.relay.ReadsOutbox = profile, true, profile.ReadsOutbox()
+	r.relay.Operations = append(r.relay.Operations, profile.BackgroundQueries()...)
 }
 
-func (g *program) statement(p *Process, s step.Step) (q idle.Request, effect fault.Kind) {
-	switch q = p.Sends(s, time.Now()); {
-	case q.IsStep:
-		return q, g.admit(p, q.Step)
-	case q.IsRoutine && p.work != nil:
+func (g *program) statement(p *Process, o op.Operation) (q idle.Request, effect fault.Kind) {
+	switch q = p.Sends(o, time.Now()); {
+	case q.IsWork:
+		return q, g.admit(p, q.Operation)
+	case q.IsBackground && p.work != nil:
 		effect = g.fault.MeetPoll(p.Work, q.PollName())
 	}
 	if effect.GivesError() {
-		g.story.Step(p.name, s.Text, effect.Remark)
+		g.trace.Operation(p.name, o.Text, effect.Remark)
 		p.Advances(time.Now())
 		return q, effect
 	}
 	if q.IsOfStart && g.spawned > 1 {
-		g.story.Starts(p.name, s.Text)
+		g.trace.Starts(p.name, o.Text)
 	}
-	if g.fault.Kind == fault.FirstStart && q.IsOfStart && len(p.ports) > 0 && !s.IsSchemaWork && !s.IsControl() {
-		g.awaitRequest(p, s)
+	if g.fault.Kind == fault.FirstStart && q.IsOfStart && len(p.ports) > 0 && !o.IsMigration && !o.IsTxControl() {
+		g.awaitRequest(p, o)
 	}
-	if deadline := time.Now().Add(g.watch.Patience()); q.IsRoutine && g.watch.IsRelay(s.Shape) { // a handler may need its connection
+	if deadline := time.Now().Add(g.watch.Patience()); q.IsBackground && g.watch.IsRelay(o.Shape) { // a handler may need its connection
 		g.sleepWhile(p, func() bool { return g.watch.HoldsRelay && time.Now().Before(deadline) })
 	}
 	// The relay of the second process in a race must not take the rows that the first is to be paused with.
-	for q.IsRoutine && p.IsStandby && p.Phase != idle.Working && p.Phase != idle.Ended {
+	for q.IsBackground && p.IsStandby && p.Phase != idle.Working && p.Phase != idle.Ended {
 		p.isHeld = true
 		g.changed.Wait()
 	}
@@ -64,40 +64,40 @@ func (g *program) statement(p *Process, s step.Step) (q idle.Request, effect fau
 }
 
 // workFor takes any step for one of the latest work, since a program has no calls.
-func (g *program) workFor(p *Process, s step.Step) *work {
+func (g *program) workFor(p *Process, o op.Operation) *work {
 	const maxSteps = 5000 // ends a loop that has no pause
-	if p.work != nil && len(p.work.Steps) >= maxSteps {
+	if p.work != nil && len(p.work.Operations) >= maxSteps {
 		g.giveUpLocked(judge.TimedOut, fmt.Sprintf("the program keeps repeating its steps, and has made %d of them", maxSteps))
 		return nil
 	}
-	if g.onlyRelays && s.Kind == step.Publish && p.work != nil && p.work.HasPolled() { // as the fallback of a direct publish does
-		g.relay.Steps = append(slices.Clip(g.relay.Steps), s)
+	if g.onlyRelays && o.Kind == op.Publish && p.work != nil && p.work.HasPolled() { // as the fallback of a direct publish does
+		g.relay.Operations = append(slices.Clip(g.relay.Operations), o)
 	}
 	return p.work
 }
 
-func (g *program) hang(p *Process, s step.Step) {
+func (g *program) hang(p *Process, o op.Operation) {
 	w := &g.watch
 	deadline := time.Now().Add(w.Patience())
 	g.sleepWhile(p, func() bool {
 		isOverdue := g.fault.Kind == fault.Delay && !time.Now().Before(deadline) // the next request may wait for the step that hangs
-		return g.fault.IsOvertaken && !isOverdue
+		return g.fault.AwaitsNextMessage && !isOverdue
 	})
 	// The message may be an event of the service itself. If its relay has finished, a copy can only be its handler's.
-	if s.Kind == step.Ack && g.fault.IsInRelay && w.HasPoll() {
+	if o.Kind == op.Ack && g.fault.IsInRelay && w.HasPoll() {
 		isAtWork := func() bool { return p.IsBusy() || p.AwaitedPoll(false, time.Now()) != "" }
 		g.sleepWhile(p, func() bool { return isAtWork() && time.Now().Before(deadline) })
-		g.relay.WasAtRest, w.Progress = !isAtWork(), time.Now()
+		g.relay.WasIdle, w.Progress = !isAtWork(), time.Now()
 	}
-	d := w.HangTime(s)
+	d := w.HangTime(o)
 	if d == 0 {
 		return
 	}
 	w.Progress, deadline = time.Now().Add(d+w.Patience()), time.Now().Add(w.Patience())
 	// An acknowledgement that is known to come early is waited for, however slow the machine is.
-	isExpected := w.IsUnacknowledged && slices.Contains(g.ref.Works[g.fault.Message].Acks, step.Acknowledgement)
+	isExpected := w.IsUnacknowledged && slices.Contains(g.faultFree.Works[g.fault.Message].Acks, op.Acknowledgement)
 	g.sleepWhile(p, func() bool {
-		return isExpected && p.work.Counts[step.Acknowledgement] == 0 && time.Now().Before(deadline)
+		return isExpected && p.work.Counts[op.Acknowledgement] == 0 && time.Now().Before(deadline)
 	})
 	g.sleepUnlocked(p, d)
 	w.Progress = time.Now()
@@ -106,7 +106,7 @@ func (g *program) hang(p *Process, s step.Step) {
 func (g *program) task(p *Process, w *work) func() error {
 	switch {
 	case w.IsRelay && p.IsStandby: // the first process has done that all along
-		g.story.Event(p.name, "runs its relay", "")
+		g.trace.Event(p.name, "runs its relay", "")
 	case !w.IsRelay && !w.isGiven:
 		g.gets(p, w.Message)
 	}
@@ -124,12 +124,12 @@ func (g *program) attend(p *Process, w *work) error {
 			w.isGiven, w.hasArrived = true, true // unless the handler then waits for a subscription
 			p.Advances(time.Now())
 		})
-		w.refusal = g.answer(p, w, g.hidden(p.handle(p.ctx, w.Message)))
-		if g.fault.IsOvertaken && g.fault.Message == w.Message && w.refusal == nil {
+		w.refusal = g.recordResponse(p, w, g.hidden(p.handle(p.ctx, w.Message)))
+		if g.fault.AwaitsNextMessage && g.fault.Message == w.Message && w.refusal == nil {
 			w.refusal = g.sendDuringFault(p, w.Message+1)
 		}
 	}
-	if err := p.awaitRest(p.Quiet); err != nil && p.IsStandby { // nobody else reads its broker
+	if err := p.awaitIdle(p.Quiet); err != nil && p.IsStandby { // nobody else reads its broker
 		return err
 	}
 	return w.refusal
@@ -143,17 +143,17 @@ func (p *Process) closedPort(ports ...int) string {
 	return ""
 }
 
-// answer records the result of the handler, and returns what the client has seen.
-func (g *program) answer(p *Process, w *work, err error) error {
+// recordResponse records the result of the handler, and returns what the client has seen.
+func (g *program) recordResponse(p *Process, w *work, err error) error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	switch p.Advances(time.Now()); {
 	case p.Phase == idle.Ended:
 	case err != nil:
-		g.story.Event(p.name, "answers with the error: "+result.Short(err.Error()), "")
+		g.trace.Event(p.name, "answers with the error: "+state.Short(err.Error()), "")
 	case w.Delivery == nil: // it was a request
-		effect := g.admit(p, step.Step{Kind: step.Ack, Name: step.Acknowledgement, Text: "answers with a success"})
-		if effect.Before == step.Cut && g.fault.Step == step.Acknowledgement {
+		effect := g.admit(p, op.Operation{Kind: op.Ack, Name: op.Acknowledgement, Text: "answers with a success"})
+		if effect.Before == op.Cut && g.fault.Operation == op.Acknowledgement {
 			return errEnded
 		}
 	}
@@ -165,8 +165,8 @@ func (g *program) sendDuringFault(p *Process, message int) error {
 	err := p.waitFor(func() (string, error) {
 		g.mu.Lock()
 		defer g.mu.Unlock()
-		if !g.fault.IsHit() {
-			return "make the step " + g.fault.Step, nil
+		if !g.fault.IsReached() {
+			return "make the step " + g.fault.Operation, nil
 		}
 		g.gets(p, message)
 		return "", nil
@@ -175,7 +175,7 @@ func (g *program) sendDuringFault(p *Process, message int) error {
 		err = p.handle(p.ctx, message)
 	}
 	g.locked(func() {
-		g.fault.IsOvertaken = false
+		g.fault.AwaitsNextMessage = false
 		p.Advances(time.Now())
 	})
 	return err
@@ -186,14 +186,14 @@ func (g *program) finish(p *Process, _ *work, err error) error {
 	if p.IsStandby { // its relay would go on after the race
 		p.end()
 	} else if p.Phase != idle.Ended {
-		p.Phase = idle.Resting
+		p.Phase = idle.Idle
 	}
 	return err
 }
 
 func (g *program) mayLease() bool { return g.watch.MayRelay() }
 
-func (g *program) awaited(want []result.Result) []result.Result { return want }
+func (g *program) awaited(want []state.Snapshot) []state.Snapshot { return want }
 
 // restart returns the current process, or starts one that takes over its work.
 func (g *program) restart() (*Process, error) {
@@ -222,31 +222,31 @@ func (g *program) perform(w *work) (refusal, err error) {
 
 // settle gives a program at rest its chances to reach one of the results in want: stored
 // times pass, so that leases and backoffs end, and then it may do more from memory.
-func (g *program) settle(_ int, want []result.Result) error {
+func (g *program) settle(_ int, want []state.Snapshot) error {
 	defer g.locked(func() { g.onlyRelays = false })
-	for hasAged := false; want != nil; {
+	for hasShifted := false; want != nil; {
 		got, err := g.snapshot()
 		if err != nil {
 			return err
 		}
-		harms := g.harms(want, got)
-		if len(harms) == 0 {
+		differences := g.differences(want, got)
+		if len(differences) == 0 {
 			return nil
 		}
-		if n, err := g.countDeadLetters(); err != nil || n > g.parked {
+		if n, err := g.countDeadLetters(); err != nil || n > g.deadLetters {
 			return err
 		}
 		p := g.current
 		g.mu.Lock()
-		w, steps := p.work, len(p.work.Steps)
-		g.watch.IsStranded = g.fault.IsInRelay && slices.ContainsFunc(harms, func(d result.Difference) bool { return g.watch.IsPolled(d.Source) })
+		w, steps := p.work, len(p.work.Operations)
+		g.watch.IsStranded = g.fault.IsInRelay && slices.ContainsFunc(differences, func(d state.Difference) bool { return g.watch.IsPolled(d.Source) })
 		g.onlyRelays = true
 		g.mu.Unlock()
 		switch {
-		case !hasAged:
-			err = g.age(anHour)
-		case g.mayHoldLongLease(harms):
-			err = g.age(aDay)
+		case !hasShifted:
+			err = g.shiftTimes(anHour)
+		case g.mayHoldLongLease(differences):
+			err = g.shiftTimes(aDay)
 		case !p.actsInTime():
 			return g.err()
 		}
@@ -256,7 +256,7 @@ func (g *program) settle(_ int, want []result.Result) error {
 		if err != nil {
 			return err
 		}
-		g.locked(func() { hasAged = len(w.Steps) == steps })
+		g.locked(func() { hasShifted = len(w.Operations) == steps })
 		if w.chances++; w.chances == maxRounds {
 			return g.giveUp(judge.TimedOut, "the program keeps working, and does not reach the right result")
 		}
@@ -288,10 +288,10 @@ func (g *program) relayWork(message int) (*work, error) { return handling(messag
 func (g *program) checkTime(c *call, multiple time.Duration) error {
 	g.mu.Lock()
 	limit, p := multiple*g.watch.Timeout+g.watch.Slack(), g.processes[len(g.processes)-1]
-	if !p.hasStepped && g.watch.Learner == nil { // it is known to start, and many start at once
+	if !p.hasOperated && g.watch.Learner == nil { // it is known to start, and many start at once
 		limit += 2 * g.watch.Timeout
 	}
-	if g.fault.Kind == fault.Restart || g.fault.Kind == fault.Rebalance { // a client may notice only when its long poll ends
+	if g.fault.Kind == fault.CutConnection || g.fault.Kind == fault.Rebalance { // a client may notice only when its long poll ends
 		limit += g.watch.Timeout
 	}
 	if time.Since(c.began) <= limit || time.Since(g.watch.Progress) <= limit || g.isPreparing {
@@ -302,11 +302,11 @@ func (g *program) checkTime(c *call, multiple time.Duration) error {
 		p = g.turn
 	}
 	what, w, isFirst, last := p.missing, p.work, g.watch.Learner != nil, ""
-	isStarting, isCircling := (p.Phase == idle.Starting || w == nil) && !g.fault.HasStalled(), w != nil && w.Counts.Max() > g.fault.Refusals.Max()+2
-	if w != nil && len(w.Steps) > 0 {
-		last = ". The last that has happened is: " + g.story.LastLine()
+	isStarting, isCircling := (p.Phase == idle.Starting || w == nil) && !g.fault.HasStalled(), w != nil && w.Counts.Max() > g.fault.Failures.Max()+2
+	if w != nil && len(w.Operations) > 0 {
+		last = ". The last that has happened is: " + g.trace.LastLine()
 	}
-	isUnsettled := last != "" && w.Delivery != nil && w.Counts[step.Acknowledgement] == 0
+	isUnsettled := last != "" && w.Delivery != nil && w.Counts[op.Acknowledgement] == 0
 	g.mu.Unlock()
 
 	limit = limit.Round(time.Second)

@@ -11,11 +11,11 @@ import (
 	"strings"
 	"time"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/closed"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/command"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/idle"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/judge"
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/sandbox"
 )
 
 // This file starts the commands of a program, and notices their end.
@@ -39,11 +39,11 @@ func (p *Process) Run(c Command) error {
 	}
 	p.letOthersStart()
 	r.mu.Lock()
-	if _, isProgram := r.subject.(*program); !isProgram {
-		r.becomeProgram(r.watch.Habits)
-		r.learnHabits()
+	if _, isProgram := r.system.(*program); !isProgram {
+		r.becomeProgram(r.watch.Profile)
+		r.learnProfile()
 	}
-	g := r.subject.(*program)
+	g := r.system.(*program)
 	g.isPreparing = true
 	r.mu.Unlock()
 	cmd, network, err := p.prepareCommand(c)
@@ -91,7 +91,7 @@ func (p *Process) FreePort() int {
 }
 
 // prepareCommand builds a command and reserves its port. Both can take any time. Only a closed command has a network.
-func (p *Process) prepareCommand(c Command) (*exec.Cmd, *closed.Network, error) {
+func (p *Process) prepareCommand(c Command) (*exec.Cmd, *sandbox.Network, error) {
 	binary, err := p.build(c)
 	if err == nil {
 		err = p.reserveFixed(c.Port, binary)
@@ -101,12 +101,12 @@ func (p *Process) prepareCommand(c Command) (*exec.Cmd, *closed.Network, error) 
 	}
 	cmd := exec.Command(binary.Path, c.Args...)
 	cmd.Dir, cmd.Env = cmp.Or(c.Dir, binary.Root), append([]string{}, c.Env...) // nil would inherit
-	if !binary.IsClosed {
+	if !binary.IsSandboxed {
 		return cmd, nil, nil
 	}
 	network, err := p.newNetwork(c)
 	if err == nil {
-		cmd.Env = append(cmd.Env, network.Env(step.Fingerprint())...)
+		cmd.Env = append(cmd.Env, network.Env(op.Fingerprint())...)
 	}
 	return cmd, network, err
 }
@@ -124,7 +124,7 @@ func (p *Process) build(c Command) (binary command.Binary, err error) {
 	}
 	switch binary, err = p.run.builder.Build(command.Source{Path: path, Flags: c.BuildFlags, MayBeOpen: c.Open}); {
 	case err != nil:
-	case !binary.IsClosed && len(c.Routes)+len(c.BuildFlags) > 0:
+	case !binary.IsSandboxed && len(c.Routes)+len(c.BuildFlags) > 0:
 		err = errors.New("a binary can have no Routes and no BuildFlags. Pass the directory of its main package")
 	default:
 		p.run.OnBuild(binary.Path, binary.Root)
@@ -139,7 +139,7 @@ func (p *Process) reserveFixed(number int, binary command.Binary) error {
 	stands := p.portFor[number]
 	r.mu.Unlock()
 	switch {
-	case stands != 0 && stands != number && !binary.IsClosed:
+	case stands != 0 && stands != number && !binary.IsSandboxed:
 		return fmt.Errorf("the port %d of a binary cannot be moved by Addr. Pass the directory of its main package", number)
 	case number == 0, stands != 0:
 		return nil
@@ -161,7 +161,7 @@ func (p *Process) reserveFixed(number int, binary command.Binary) error {
 }
 
 // startCommand starts cmd. The caller holds run.mu.
-func (p *Process) startCommand(cmd *exec.Cmd, network *closed.Network, port int) error {
+func (p *Process) startCommand(cmd *exec.Cmd, network *sandbox.Network, port int) error {
 	if p.Phase == idle.Ended {
 		return errEnded
 	}
@@ -171,7 +171,7 @@ func (p *Process) startCommand(cmd *exec.Cmd, network *closed.Network, port int)
 		}
 	}
 	r := p.run
-	c, err := command.Start(cmd, func(line string) { r.locked(func() { r.story.Prints(p.name, r.hide(line)) }) }, p.exited)
+	c, err := command.Start(cmd, func(line string) { r.locked(func() { r.trace.Prints(p.name, r.hide(line)) }) }, p.exited)
 	if err != nil {
 		return err
 	}
@@ -185,21 +185,21 @@ func (p *Process) startCommand(cmd *exec.Cmd, network *closed.Network, port int)
 }
 
 // exited is told that a command of p has ended.
-func (p *Process) exited(state *os.ProcessState) {
+func (p *Process) exited(exit *os.ProcessState) {
 	r := p.run
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	switch {
 	case p.Phase == idle.Ended: // the test has killed it
-	case r.fault.IsHit(), !p.signalled.IsZero(): // as after log.Fatal; a supervisor would start it again
-		r.story.Event(p.name, "exits with "+state.String(), "")
+	case r.fault.IsReached(), !p.signalled.IsZero(): // as after log.Fatal; a supervisor would start it again
+		r.trace.Event(p.name, "exits with "+exit.String(), "")
 		p.end()
-	case p.work == nil && r.story.HasPrinted("address already in use"):
+	case p.work == nil && r.trace.HasPrinted("address already in use"):
 		r.giveUpLocked(judge.Misuse, "the program exits, since its port is in use. Give it one from Process.FreePort, or name its fixed one in Program.Port")
 	case p.work == nil:
-		r.giveUpLocked(judge.Misuse, "the program exits as it starts, with "+state.String())
+		r.giveUpLocked(judge.Misuse, "the program exits as it starts, with "+exit.String())
 	default:
-		r.giveUpLocked(judge.Exited, "the program exits with "+state.String())
+		r.giveUpLocked(judge.Exited, "the program exits with "+exit.String())
 	}
 }
 
@@ -233,11 +233,11 @@ func isUnused(l *link) bool { return l.Usage().Total == l.own }
 // unconnected returns a sentence about such addresses, or "".
 func (p *Process) unconnected() string {
 	var stores, others []string
-	for _, l := range p.linksTo(func(l *link) bool { return len(p.commands) > 0 && isUnused(l) && !l.product.IsWeb }) {
+	for _, l := range p.linksTo(func(l *link) bool { return len(p.commands) > 0 && isUnused(l) && !l.backend.IsWeb }) {
 		if isStore(l) {
-			stores = append(stores, l.product.Name)
+			stores = append(stores, l.backend.Name)
 		} else {
-			others = append(others, l.product.Name)
+			others = append(others, l.backend.Name)
 		}
 	}
 	if stores == nil && others == nil {

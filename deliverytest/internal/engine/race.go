@@ -7,7 +7,7 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/fault"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/idle"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/judge"
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
 // This file interleaves two processes, in the same way each time.
@@ -78,14 +78,14 @@ func (r *run) handOver(p *Process, why string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.turn == p {
-		r.story.Waits(p.name, why)
+		r.trace.Waits(p.name, why)
 		r.giveTurn(r.rivalOf(p))
 	}
 }
 
 // isBlocked reports whether a request of p waits for a lock.
 func (r *run) isBlocked(p *Process) bool {
-	var sessions []step.Session
+	var sessions []op.Session
 	r.locked(func() {
 		for s := range p.sessions {
 			sessions = append(sessions, s)
@@ -119,9 +119,9 @@ func (r *run) takeLock(p *Process, lock string) {
 	r.mu.Unlock()
 	defer r.mu.Lock()
 	for _, l := range links {
-		if c, ok := l.Client.(step.Locker); ok {
+		if c, ok := l.Client.(op.Locker); ok {
 			if err := c.Release(lock); err != nil {
-				p.Refuse("removing a lock in " + l.product.Name + ": " + err.Error())
+				p.Refuse("removing a lock in " + l.backend.Name + ": " + err.Error())
 			}
 		}
 	}

@@ -9,13 +9,13 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/closed"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/command"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/fault"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/idle"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/judge"
-	"github.com/deliverylint/deliverylint/deliverytest/internal/result"
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/sandbox"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
 // This file starts and ends a run and its processes.
@@ -23,29 +23,29 @@ import (
 // A run is one execution of the service, on servers of its own.
 type run struct {
 	*Spec
-	builder  *command.Builder
-	traffic  *traffic
-	seed     result.Seed
-	masks    *result.Masks
-	ref      reference
-	outdated *atomic.Pointer[run]
-	isShared bool
+	builder      *command.Builder
+	traffic      *traffic
+	seed         state.Seed
+	placeholders *state.Placeholders
+	faultFree    faultFreeRun
+	outdated     *atomic.Pointer[run]
+	isShared     bool
 	servers
 	secrets *secrets
 	// over is closed once the run has a problem.
 	over chan struct{}
 
 	// Only the goroutine of the play uses these. current gets the next message, and parked counts the dead letters so far.
-	current *Process
-	parked  int
-	calls   []*call
+	current     *Process
+	deadLetters int
+	calls       []*call
 	// isEnough, if set, may end each wait for a call.
 	isEnough func() bool
 
 	mu      sync.Mutex
 	changed sync.Cond // the turn, or the phase of a process
-	// subject does not change after the first call of Start.
-	subject   subject
+	// system does not change after the first call of Start.
+	system    system
 	processes []*Process
 	// spawned counts those that Start was called for.
 	spawned int
@@ -59,32 +59,32 @@ type run struct {
 	hasCrossed bool
 	// hasRelayed reports whether the relay of a function has done anything.
 	hasRelayed bool
-	clock      result.Clock
+	clock      state.Clock
 	fixedPort  int
 	fault      fault.State
 	watch      idle.Watch
 	relay      judge.Relay
-	story      judge.Story
+	trace      judge.Trace
 	problem    *judge.Problem
 	// refused holds the local ports that the program has tried to reach as it started.
-	refused []closed.Address
+	refused []sandbox.Address
 	// sentSecrets holds what may be a secret in its requests.
 	sentSecrets []string
-	// stoppable holds the topics that a proxy has asked about with [step.Stops].
+	// stoppable holds the topics that a proxy has asked about with [op.Stops].
 	stoppable []string
 	effects
 }
 
-// A subject is the code under test: a [function] or a [program].
-type subject interface {
+// A system is the code under test: a [function] or a [program].
+type system interface {
 	// The callers of these methods hold run.mu.
 
 	// statement returns what p asks for with s, and what happens to that.
-	statement(p *Process, s step.Step) (idle.Request, fault.Kind)
+	statement(p *Process, o op.Operation) (idle.Request, fault.Kind)
 	// workFor returns the work that s belongs to. That is nil if s is no step, or has ended the run.
-	workFor(p *Process, s step.Step) *work
+	workFor(p *Process, o op.Operation) *work
 	// hang holds back s, so that what does not wait for it has its chance.
-	hang(p *Process, s step.Step)
+	hang(p *Process, o op.Operation)
 	// task returns the call in which p does w, and finish is told its error. That returns what the broker or the client sees.
 	task(p *Process, w *work) func() error
 	finish(p *Process, w *work, err error) error
@@ -96,15 +96,15 @@ type subject interface {
 	// perform does w in the current process. refusal is the error of the call, and err the problem of the run.
 	perform(w *work) (refusal, err error)
 	// settle lets the work that follows a message end. Unless the result is then one of want, it lets time pass.
-	settle(message int, want []result.Result) error
+	settle(message int, want []state.Snapshot) error
 	// awaited returns want if it may seem done before it has that result although nothing fails, and otherwise nil.
-	awaited(want []result.Result) []result.Result
+	awaited(want []state.Snapshot) []state.Snapshot
 	// race lets two processes do the given works, and returns their refusals. See [run.interleave].
 	race(first, second *work, mayMiss bool) ([2]error, error)
 	// relayWork returns the work in which a relay first meets the rows of a message.
 	relayWork(message int) (*work, error)
 	// deliverOnce gives each message once to a service that has started.
-	deliverOnce() (reference, error)
+	deliverOnce() (faultFreeRun, error)
 	// checkTime ends the run if c has had the given multiple of its time.
 	checkTime(c *call, multiple time.Duration) error
 }
@@ -114,34 +114,34 @@ var epoch = time.Now()
 
 // newRun returns a run on a copy of a template, or on empty servers if that is nil.
 func (t *Test) newRun(from *template) (*run, error) {
-	r := &run{Spec: t.Spec, builder: &t.builder, traffic: &t.traffic, secrets: &t.secrets, masks: t.masks, outdated: t.outdated, isShared: t.isShared, over: make(chan struct{})}
-	r.open, r.states, r.deduplicated = map[serverKey]step.Server{}, map[string]*state{}, map[[2]string]bool{}
-	r.changed.L, r.watch = &r.mu, idle.Watch{Habits: new(idle.Habits), Fault: &r.fault}
-	r.clock = result.Clock{Epoch: epoch, Began: time.Now()}
+	r := &run{Spec: t.Spec, builder: &t.builder, traffic: &t.traffic, secrets: &t.secrets, placeholders: t.placeholders, outdated: t.outdated, isShared: t.isShared, over: make(chan struct{})}
+	r.open, r.states, r.deduplicated = map[serverKey]op.Server{}, map[string]*sharedState{}, map[[2]string]bool{}
+	r.changed.L, r.watch = &r.mu, idle.Watch{Profile: new(idle.Profile), Fault: &r.fault}
+	r.clock = state.Clock{Epoch: epoch, Began: time.Now()}
 	r.become(function{r}, 30*time.Second, 12)
 	if from == nil {
 		return r, nil
 	}
-	r.seed, r.ref, r.watch.IsUnacknowledged = from.rows, t.reference, t.isUnacknowledged
-	_, r.relay.Steps = r.ref.Steps()
-	if t.habits != nil {
-		r.story.Usual = r.ref.output
-		r.becomeProgram(t.habits)
+	r.seed, r.faultFree, r.watch.IsUnacknowledged = from.rows, t.faultFreeRun, t.isUnacknowledged
+	_, r.relay.Operations = r.faultFree.Operations()
+	if t.profile != nil {
+		r.trace.Usual = r.faultFree.output
+		r.becomeProgram(t.profile)
 	}
-	for product, store := range from.stores {
+	for backend, store := range from.stores {
 		copied, err := store.Copy()
 		if err != nil {
 			r.close()
 			return nil, err
 		}
-		r.open[serverKey{product: product}] = copied
+		r.open[serverKey{backend: backend}] = copied
 	}
 	return r, nil
 }
 
 // become sets the subject, and the limits that the test has left to its defaults.
-func (r *run) become(s subject, timeout time.Duration, attempts int) {
-	r.subject, r.watch.Timeout, r.fault.Attempts = s, cmp.Or(r.Timeout, timeout), cmp.Or(r.Attempts, attempts)
+func (r *run) become(s system, timeout time.Duration, attempts int) {
+	r.system, r.watch.Timeout, r.fault.Attempts = s, cmp.Or(r.Timeout, timeout), cmp.Or(r.Attempts, attempts)
 }
 
 func (r *run) locked(f func()) {
@@ -188,7 +188,7 @@ func (r *run) err() error {
 func (r *run) explain(err error) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.story.Explain(err)
+	return r.trace.Explain(err)
 }
 
 // newProcess returns a process that has not started yet.
@@ -198,7 +198,7 @@ func (r *run) newProcess() (*Process, error) {
 	if r.problem != nil {
 		return nil, r.problem
 	}
-	p := &Process{Tracker: r.watch.NewTracker(), run: r, sessions: map[step.Session]int{}, letOthersStart: func() {}}
+	p := &Process{Tracker: r.watch.NewTracker(), run: r, sessions: map[op.Session]int{}, letOthersStart: func() {}}
 	p.portFor, p.listeners = map[int]int{}, map[int]*host{}
 	p.ctx, p.cancel = context.WithCancel(context.Background())
 	r.processes = append(r.processes, p)
@@ -219,7 +219,7 @@ func (r *run) spawn(resumed *work, isStandby bool) (*Process, error) {
 		r.spawned++
 		if resumed != nil {
 			p.work, p.Work = resumed, resumed.Work
-			r.story.Event(p.name, "starts", "")
+			r.trace.Event(p.name, "starts", "")
 		}
 	})
 	starts.Lock()
@@ -238,7 +238,7 @@ func (r *run) spawn(resumed *work, isStandby bool) (*Process, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if p.Phase == idle.Starting {
-		p.Phase = idle.Resting
+		p.Phase = idle.Idle
 	}
 	return p, err
 }

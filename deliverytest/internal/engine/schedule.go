@@ -5,8 +5,8 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/plan"
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
 )
 
 // This file decides which runs go at once.
@@ -28,8 +28,8 @@ type schedule struct {
 	share int
 	// oneRun is held by each run if they must take turns.
 	oneRun sync.Mutex
-	// played holds a function for each trial, which plays it at most once.
-	played map[*plan.Trial]func() *playing
+	// executions holds a function for each trial, which plays it at most once.
+	executions map[*plan.Scenario]func() *execution
 	// workers play trials ahead, until isDone is set.
 	workers sync.WaitGroup
 	isDone  atomic.Bool
@@ -40,7 +40,7 @@ func shareFor(p *Process) (int, error) {
 	const reserved = 15 // for the test itself, and for others
 	share := capacity / programRuns
 	for _, l := range p.linksTo(isStore) {
-		allowed, err := l.server.(step.Store).MaxConnections()
+		allowed, err := l.server.(op.Store).MaxConnections()
 		if err != nil {
 			return share, err
 		}
@@ -71,15 +71,15 @@ func (t *Test) withRun(from *template, share int, play func(*run) error) (*run, 
 	return r, cmp.Or(r.err(), err) // the problem of a run is the cause of its other errors
 }
 
-// playAhead starts to make the runs of the trials in parallel, the long ones first.
-func (t *Test) playAhead(trials []*plan.Trial) {
-	t.played = map[*plan.Trial]func() *playing{}
-	queue := make(chan func() *playing, len(trials))
+// executeAhead starts to make the runs of the trials in parallel, the long ones first.
+func (t *Test) executeAhead(scenarios []*plan.Scenario) {
+	t.executions = map[*plan.Scenario]func() *execution{}
+	queue := make(chan func() *execution, len(scenarios))
 	for _, isLong := range []bool{true, false} {
-		for _, trial := range trials {
-			if trial.IsLong == isLong {
-				t.played[trial] = sync.OnceValue(func() *playing { return t.play(trial, t.share) })
-				queue <- t.played[trial]
+		for _, scenario := range scenarios {
+			if scenario.IsLong == isLong {
+				t.executions[scenario] = sync.OnceValue(func() *execution { return t.execute(scenario, t.share) })
+				queue <- t.executions[scenario]
 			}
 		}
 	}
@@ -97,8 +97,8 @@ func (t *Test) playAhead(trials []*plan.Trial) {
 	}
 }
 
-// playAlone plays a trial again when all others have ended, and lets no other test of the binary make a run meanwhile.
-func (t *Test) playAlone(trial *plan.Trial) *playing {
+// executeAlone plays a trial again when all others have ended, and lets no other test of the binary make a run meanwhile.
+func (t *Test) executeAlone(scenario *plan.Scenario) *execution {
 	t.workers.Wait()
-	return t.play(trial, capacity)
+	return t.execute(scenario, capacity)
 }

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/result"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
 // This file keeps secrets out of the output of a test, and out of its recorded file.
@@ -36,7 +36,7 @@ func (s *secrets) hide(text string) string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, form := range s.forms {
-		text = strings.ReplaceAll(text, form, result.Hidden)
+		text = strings.ReplaceAll(text, form, state.Hidden)
 	}
 	return text
 }
@@ -47,8 +47,8 @@ func (t *Test) Hide(report string) string {
 	t.secrets.mu.Lock()
 	defer t.secrets.mu.Unlock()
 	for _, form := range t.secrets.forms {
-		for n := len(form) - 1; n >= result.ShortestSecret && strings.Contains(report, form[:result.ShortestSecret]); n-- {
-			report = strings.ReplaceAll(report, form[:n]+"...", result.Hidden+"...")
+		for n := len(form) - 1; n >= state.ShortestSecret && strings.Contains(report, form[:state.ShortestSecret]); n-- {
+			report = strings.ReplaceAll(report, form[:n]+"...", state.Hidden+"...")
 		}
 	}
 	return report
@@ -58,7 +58,7 @@ func (t *Test) Hide(report string) string {
 func (r *run) hide(text string) string {
 	var own secrets
 	own.add(r.Password)
-	for _, secret := range result.SecretsIn(text) {
+	for _, secret := range state.SecretsIn(text) {
 		if r.mayBeSecret(secret) {
 			own.add(secret)
 		}
@@ -78,7 +78,7 @@ func (r *run) hidden(err error) error {
 }
 
 func (r *run) mayBeSecret(text string) bool {
-	return len(text) >= result.ShortestSecret && !result.IsKnown(text, r.Messages, r.seed)
+	return len(text) >= state.ShortestSecret && !state.IsKnown(text, r.Messages, r.seed)
 }
 
 // learnSecrets is told those that a request may have. The caller holds r.mu.
@@ -101,7 +101,7 @@ func (r *run) unknownSecrets() *secrets {
 	}
 	rows, _ := r.rows() // without them, all are hidden
 	for _, text := range sent {
-		if !result.IsKnown(text, nil, rows) {
+		if !state.IsKnown(text, nil, rows) {
 			unknown.add(text)
 		}
 	}

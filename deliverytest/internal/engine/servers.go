@@ -9,8 +9,8 @@ import (
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/idle"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/judge"
-	"github.com/deliverylint/deliverylint/deliverytest/internal/result"
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
 // This file gives a run its servers, and reads its result from them.
@@ -18,7 +18,7 @@ import (
 // servers holds those of a run. Its mutex is never taken while run.mu is held, since a server may take long to open.
 type servers struct {
 	opening sync.Mutex
-	open    map[serverKey]step.Server
+	open    map[serverKey]op.Server
 }
 
 // A serverKey identifies a server of a run.
@@ -26,24 +26,24 @@ type servers struct {
 // The second process of a race shares only the stores. So the test decides which replica
 // gets a message, as a rebalance or a timeout may, without forcing either on a real broker.
 type serverKey struct {
-	product   *step.Product
+	backend   *op.Backend
 	isStandby bool
 }
 
 // A link connects a process to a server.
 type link struct {
-	*step.Link
-	product *step.Product
-	server  step.Server
+	*op.Link
+	backend *op.Backend
+	server  op.Server
 	// consumer is set for a broker, and own then counts the connections that the test has made in Start.
-	consumer step.Consumer
+	consumer op.Consumer
 	own      int
 }
 
 func isBroker(l *link) bool { return l.consumer != nil }
 
 func isStore(l *link) bool {
-	_, ok := l.server.(step.Store)
+	_, ok := l.server.(op.Store)
 	return ok
 }
 
@@ -55,8 +55,8 @@ func (p *Process) linksTo(is func(*link) bool) []*link {
 }
 
 // Attach returns the proxy of p for a product, and its address. If there is none, it ends the run and returns nil.
-func (p *Process) Attach(product *step.Product) (step.Client, string) {
-	l, err := p.link(product)
+func (p *Process) Attach(backend *op.Backend) (op.Client, string) {
+	l, err := p.link(backend)
 	if err != nil {
 		p.Refuse(err.Error())
 		return nil, "127.0.0.1:0"
@@ -64,23 +64,23 @@ func (p *Process) Attach(product *step.Product) (step.Client, string) {
 	return l.Client, l.Addr()
 }
 
-func (p *Process) link(product *step.Product) (_ *link, err error) {
+func (p *Process) link(backend *op.Backend) (_ *link, err error) {
 	r := p.run
 	r.opening.Lock()
 	defer r.opening.Unlock()
-	if known := p.linksTo(func(l *link) bool { return l.product == product }); len(known) > 0 {
+	if known := p.linksTo(func(l *link) bool { return l.backend == backend }); len(known) > 0 {
 		return known[0], nil
 	}
 	if p.is(idle.Ended) {
 		return nil, errEnded
 	}
-	l, key := &link{product: product, server: r.open[serverKey{product: product}]}, serverKey{product, p.IsStandby}
+	l, key := &link{backend: backend, server: r.open[serverKey{backend: backend}]}, serverKey{backend, p.IsStandby}
 	if !isStore(l) {
 		l.server = r.open[key]
 	}
 	if l.server == nil {
 		r.locked(func() { r.isOpening = true })
-		l.server, err = product.Open()
+		l.server, err = backend.Open()
 		if r.locked(func() { r.isOpening, r.opened = false, time.Now() }); err != nil {
 			return nil, err
 		}
@@ -88,12 +88,12 @@ func (p *Process) link(product *step.Product) (_ *link, err error) {
 		r.open[key] = l.server
 	}
 	if !isStore(l) && !p.is(idle.Starting) {
-		return nil, fmt.Errorf("the address of %s must be asked for in Start", product.Name)
+		return nil, fmt.Errorf("the address of %s must be asked for in Start", backend.Name)
 	}
-	if l.Link, err = step.Listen(l.server, gate{p, product.Name}); err != nil {
+	if l.Link, err = op.Listen(l.server, gate{p, backend.Name}); err != nil {
 		return nil, err
 	}
-	l.consumer, _ = l.Client.(step.Consumer)
+	l.consumer, _ = l.Client.(op.Consumer)
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if p.links = append(p.links, l); p.Phase == idle.Ended {
@@ -103,7 +103,7 @@ func (p *Process) link(product *step.Product) (_ *link, err error) {
 }
 
 // Send passes a message of the test to a program, through a broker.
-func (p *Process) Send(d step.Delivery) error {
+func (p *Process) Send(d op.Delivery) error {
 	r := p.run
 	r.mu.Lock()
 	hasProgram := len(p.commands) > 0 && p.work != nil
@@ -130,24 +130,24 @@ func (p *Process) Send(d step.Delivery) error {
 	return err
 }
 
-func (s *servers) all() map[serverKey]step.Server {
+func (s *servers) all() map[serverKey]op.Server {
 	s.opening.Lock()
 	defer s.opening.Unlock()
 	return maps.Clone(s.open)
 }
 
-func (s *servers) stores() map[*step.Product]step.Store {
-	stores := map[*step.Product]step.Store{}
+func (s *servers) stores() map[*op.Backend]op.Store {
+	stores := map[*op.Backend]op.Store{}
 	for key, server := range s.all() {
-		if store, ok := server.(step.Store); ok {
-			stores[key.product] = store
+		if store, ok := server.(op.Store); ok {
+			stores[key.backend] = store
 		}
 	}
 	return stores
 }
 
 // eachStore calls f for each store, until it fails.
-func (s *servers) eachStore(f func(step.Store) error) error {
+func (s *servers) eachStore(f func(op.Store) error) error {
 	for _, store := range s.stores() {
 		if err := f(store); err != nil {
 			return err
@@ -158,7 +158,7 @@ func (s *servers) eachStore(f func(step.Store) error) error {
 
 func (s *servers) rows() (map[string][]string, error) {
 	all := map[string][]string{}
-	return all, s.eachStore(func(store step.Store) error {
+	return all, s.eachStore(func(store op.Store) error {
 		rows, err := store.Rows()
 		maps.Copy(all, rows)
 		return err
@@ -176,7 +176,7 @@ func (r *run) close() {
 	}
 	for key, server := range open {
 		if err := server.Close(); err != nil {
-			r.giveUp(judge.Misuse, fmt.Sprintf("cleaning up on %s: %v", key.product.Name, err))
+			r.giveUp(judge.Misuse, fmt.Sprintf("cleaning up on %s: %v", key.backend.Name, err))
 		}
 	}
 }
@@ -184,50 +184,50 @@ func (r *run) close() {
 // These are odd, so that no wrong time becomes right when it is moved by one.
 const anHour, aDay = time.Hour + 7*time.Minute + 13*time.Second, 24*time.Hour + 19*time.Minute + 37*time.Second
 
-// age lets time pass in the stores.
-func (r *run) age(by time.Duration) error {
+// shiftTimes lets time pass in the stores.
+func (r *run) shiftTimes(by time.Duration) error {
 	r.locked(func() {
-		if r.clock.Aged = append(slices.Clip(r.clock.Aged), by); r.subject.mayLease() {
-			r.story.Event(judge.Nobody, map[time.Duration]string{anHour: "an hour", aDay: "a day"}[by]+" passes, so that stored leases and backoffs end", "")
+		if r.clock.Shifts = append(slices.Clip(r.clock.Shifts), by); r.system.mayLease() {
+			r.trace.Event(judge.Nobody, map[time.Duration]string{anHour: "an hour", aDay: "a day"}[by]+" passes, so that stored leases and backoffs end", "")
 		}
 	})
-	fixed := r.masks.FixedTimes(time.Now().Add(-2 * aDay))
-	return r.eachStore(func(s step.Store) error { return s.Age(by, fixed) })
+	fixed := r.placeholders.FixedTimes(time.Now().Add(-2 * aDay))
+	return r.eachStore(func(s op.Store) error { return s.ShiftTimes(by, fixed) })
 }
 
 // mayHoldLongLease reports whether a day may free a row that a relay has left. In any other case, it would only set off the service's daily work.
-func (r *run) mayHoldLongLease(harms []result.Difference) bool {
+func (r *run) mayHoldLongLease(differences []state.Difference) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.fault.IsInRelay && !slices.Contains(r.clock.Aged, aDay) &&
-		slices.ContainsFunc(harms, func(d result.Difference) bool { return d.Kind != result.Missing && r.relay.Uses(d.Source, "") })
+	return r.fault.IsInRelay && !slices.Contains(r.clock.Shifts, aDay) &&
+		slices.ContainsFunc(differences, func(d state.Difference) bool { return d.Kind != state.Missing && r.relay.Uses(d.Source, "") })
 }
 
 // effects holds the part of a result that is in no store.
 type effects struct {
-	published result.Result
-	requests  []result.Request
+	published state.Snapshot
+	requests  []state.Request
 	// deduplicated holds the topics and IDs of the messages that a broker would not take again.
 	deduplicated map[[2]string]bool
-	states       map[string]*state
+	states       map[string]*sharedState
 }
 
 // addMessage records that p has published something. The caller holds r.mu.
-func (r *run) addMessage(p *Process, topic string, row result.Row) {
+func (r *run) addMessage(p *Process, topic string, row state.Row) {
 	r.relay.HasRivalPublished = r.relay.HasRivalPublished || p.IsStandby
 	if row != nil {
-		r.published = append(r.published, result.Entry{Source: result.Topic + topic, Row: row})
+		r.published = append(r.published, state.Entry{Source: state.TopicPrefix + topic, Row: row})
 	}
 }
 
 // snapshot returns the result so far.
-func (r *run) snapshot() (result.Result, error) {
+func (r *run) snapshot() (state.Snapshot, error) {
 	rows, err := r.rows()
 	if err != nil {
 		return nil, fmt.Errorf("reading the database: %w", err)
 	}
 	r.mu.Lock()
-	all := slices.Concat(r.seed.Changes(rows), r.published, result.Calls(r.requests, r.Messages, rows))
+	all := slices.Concat(r.seed.Changes(rows), r.published, state.Calls(r.requests, r.Messages, rows))
 	clock, readers := r.clock, map[string]func() (any, error){}
 	for name, s := range r.states {
 		if s.read != nil {
@@ -236,11 +236,11 @@ func (r *run) snapshot() (result.Result, error) {
 	}
 	r.mu.Unlock()
 	for name, read := range readers {
-		var parts result.Result
+		var parts state.Snapshot
 		err := r.prepare("reading the state "+name, func() error {
 			value, err := read()
 			if err == nil {
-				parts, err = result.Parts(result.State+name, value)
+				parts, err = state.Parts(state.StatePrefix+name, value)
 			}
 			return err
 		})
@@ -253,7 +253,7 @@ func (r *run) snapshot() (result.Result, error) {
 	return all.Exposed(slices.Concat(r.Ignore, r.DeadLetters)).At(clock), r.err()
 }
 
-func (r *run) snapshotUnless(err error) (result.Result, error) {
+func (r *run) snapshotUnless(err error) (state.Snapshot, error) {
 	if err != nil {
 		return nil, err
 	}
@@ -261,32 +261,32 @@ func (r *run) snapshotUnless(err error) (result.Result, error) {
 }
 
 // diff returns what keeps got from being want, apart from what the test ignores.
-func (r *run) diff(want, got result.Result) []result.Difference {
-	return r.masks.Diff(want.Without(r.Ignores), got.Without(r.Ignores))
+func (r *run) diff(want, got state.Snapshot) []state.Difference {
+	return r.placeholders.Diff(want.Without(r.Ignores), got.Without(r.Ignores))
 }
 
-func (r *run) allowance() *judge.Allowance {
+func (r *run) tolerance() *judge.Tolerance {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return &judge.Allowance{
-		Fault: r.fault, Relay: r.relay, Reference: r.ref.results, Ignored: slices.Concat(r.Ignore, r.DeadLetters),
-		HasDeadLetter: r.parked > 0, HasAged: len(r.clock.Aged) > 0,
-		HasLostConfirmation: slices.ContainsFunc(r.processes, func(p *Process) bool { return p.isSevered }),
+	return &judge.Tolerance{
+		Fault: r.fault, Relay: r.relay, FaultFree: r.faultFree.snapshots, Ignored: slices.Concat(r.Ignore, r.DeadLetters),
+		HasDeadLetter: r.deadLetters > 0, HasShiftedTimes: len(r.clock.Shifts) > 0,
+		HasLostConfirmation: slices.ContainsFunc(r.processes, func(p *Process) bool { return p.lostConfirmation }),
 	}
 }
 
-// harms returns what keeps got from being one of want, apart from what the fault allows.
-func (r *run) harms(want []result.Result, got result.Result) []result.Difference {
-	harms, _ := r.allowance().Differences(r.masks.Diff, want, got)
-	return harms
+// differences returns what keeps got from being one of want, apart from what the fault allows.
+func (r *run) differences(want []state.Snapshot, got state.Snapshot) []state.Difference {
+	differences, _ := r.tolerance().Differences(r.placeholders.Diff, want, got)
+	return differences
 }
 
 func (r *run) countDeadLetters() (total int, err error) {
 	for key, server := range r.all() {
-		if parker, ok := server.(step.Parker); ok {
+		if parker, ok := server.(op.DeadLetterCounter); ok {
 			n, err := parker.DeadLetters()
 			if err != nil {
-				return 0, fmt.Errorf("asking %s for its dead letters: %w", key.product.Name, err)
+				return 0, fmt.Errorf("asking %s for its dead letters: %w", key.backend.Name, err)
 			}
 			total += n
 		}
@@ -299,8 +299,8 @@ func (r *run) countDeadLetters() (total int, err error) {
 }
 
 func (r *run) hasNewDeadLetter() (bool, error) {
-	before := r.parked
+	before := r.deadLetters
 	var err error
-	r.parked, err = r.countDeadLetters()
-	return r.parked > before, err
+	r.deadLetters, err = r.countDeadLetters()
+	return r.deadLetters > before, err
 }

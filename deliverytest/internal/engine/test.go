@@ -12,14 +12,14 @@ import (
 	"time"
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/command"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/plan"
-	"github.com/deliverylint/deliverylint/deliverytest/internal/result"
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
 // A Spec is what the user has said. The engine knows the messages by their index.
 type Spec struct {
-	Question plan.Question
+	Method plan.Method
 	// Setup may be nil.
 	Setup func(*Process) error
 	Start func(*Process) (Handler, error)
@@ -30,14 +30,14 @@ type Spec struct {
 	Timeout             time.Duration
 	Attempts            int
 	// Database is the product that a program gets at its usual port, even if Start has not asked for it.
-	Database *step.Product
+	Database *op.Backend
 	// Password is replaced in all that the code under test prints or returns. It may be empty.
 	Password string
 	// OnBuild is told the binary of each program, and the directory of its module if it was built.
 	OnBuild func(binary, root string)
 	// OnPlan is told the number of trials before the first is played.
-	OnPlan func(trials int)
-	// IsWord is that of [step.Host].
+	OnPlan func(scenarios int)
+	// IsWord is that of [op.Host].
 	IsWord func(text string) bool
 	// MustPublish is set if an earlier execution of the test has published something.
 	MustPublish bool
@@ -45,8 +45,8 @@ type Spec struct {
 	IsPartial bool
 }
 
-// Ignores is the [result.Filter] for Ignore.
-func (s *Spec) Ignores(source, field string) bool { return result.Patterns(s.Ignore)(source, field) }
+// Ignores is the [state.Filter] for Ignore.
+func (s *Spec) Ignores(source, field string) bool { return state.Patterns(s.Ignore)(source, field) }
 
 // A Test makes the runs for one Spec. Only one goroutine may use it.
 type Test struct {
@@ -54,10 +54,10 @@ type Test struct {
 	builder command.Builder
 	traffic traffic
 	// secrets holds those of all runs.
-	secrets  secrets
-	template *template
-	masks    *result.Masks
-	reference
+	secrets      secrets
+	template     *template
+	placeholders *state.Placeholders
+	faultFreeRun
 	traits
 	// first is the run of the reference. ended is its end, and learned the start of the latest run that it was compared with.
 	first          *run
@@ -67,7 +67,7 @@ type Test struct {
 	// kept holds the runs that stay open until the end of the test.
 	kept []*run
 	// others holds the result of each other order of messages that was tried, and isOrdered the topics whose order is known to be fixed.
-	others    map[string][]result.Result
+	others    map[string][]state.Snapshot
 	isOrdered map[string]bool
 	inboxes   func() []string
 	// isRelayIdle reports whether the relay of a function has done nothing in any run so far.
@@ -77,47 +77,47 @@ type Test struct {
 
 // New returns a test that has made no run yet. It must be closed.
 func New(spec *Spec) *Test {
-	t := &Test{Spec: spec, outdated: new(atomic.Pointer[run]), others: map[string][]result.Result{}, isOrdered: map[string]bool{}}
+	t := &Test{Spec: spec, outdated: new(atomic.Pointer[run]), others: map[string][]state.Snapshot{}, isOrdered: map[string]bool{}}
 	t.share, t.inboxes = capacity/functionRuns, sync.OnceValue(t.findInboxes)
 	return t
 }
 
 // Explore makes the reference, and starts to play the trials that it returns. The notes are for the log of the test.
-func (t *Test) Explore() (trials []*plan.Trial, notes []string, err error) {
+func (t *Test) Explore() (scenarios []*plan.Scenario, notes []string, err error) {
 	if t.template, err = t.newTemplate(); err != nil {
 		return nil, nil, err
 	}
-	if t.traits = t.template.traits; t.habits != nil {
+	if t.traits = t.template.traits; t.profile != nil {
 		return t.exploreProgram()
 	}
-	return t.begin(t.makeFunctionReference)
+	return t.begin(t.makeFaultFreeRunOfFunction)
 }
 
-// maxTrials is a limit at which a test takes minutes, since each run delivers the earlier messages again.
-const maxTrials = 3000
+// maxScenarios is a limit at which a test takes minutes, since each run delivers the earlier messages again.
+const maxScenarios = 3000
 
 // begin makes a reference with the given function, and starts to play its trials.
-func (t *Test) begin(makeReference func() error) (trials []*plan.Trial, notes []string, err error) {
-	t.masks, t.reference = result.NewMasks(t.template.rows, strings.Join(t.Messages, "\n")), reference{}
-	if err := makeReference(); err != nil {
+func (t *Test) begin(makeFaultFreeRun func() error) (scenarios []*plan.Scenario, notes []string, err error) {
+	t.placeholders, t.faultFreeRun = state.NewPlaceholders(t.template.rows, strings.Join(t.Messages, "\n")), faultFreeRun{}
+	if err := makeFaultFreeRun(); err != nil {
 		return nil, nil, err
 	}
 	t.FixedPort = t.fixedPort
-	trials, notes = plan.Trials(t.Question, &t.Reference)
-	if len(trials) > maxTrials {
-		return nil, nil, fmt.Errorf("these messages need %d disturbed runs, and a test may have %d. Divide them among several tests; two for each handler are mostly enough", len(trials), maxTrials)
+	scenarios, notes = plan.Scenarios(t.Method, &t.FaultFreeRun)
+	if len(scenarios) > maxScenarios {
+		return nil, nil, fmt.Errorf("these messages need %d disturbed runs, and a test may have %d. Divide them among several tests; two for each handler are mostly enough", len(scenarios), maxScenarios)
 	}
-	t.OnPlan(len(trials))
-	t.playAhead(trials)
-	return trials, append(notes, t.unfed), nil
+	t.OnPlan(len(scenarios))
+	t.executeAhead(scenarios)
+	return scenarios, append(notes, t.unusedSubscriptions), nil
 }
 
-// Result returns the undisturbed result.
-func (t *Test) Result() result.Result { return t.results[len(t.Messages)] }
+// FinalState returns the undisturbed result.
+func (t *Test) FinalState() state.Snapshot { return t.snapshots[len(t.Messages)] }
 
 // Recorder returns what compares a result with a recorded file.
-func (t *Test) Recorder() result.Recorder {
-	return result.Recorder{Masks: t.masks, Seed: t.template.rows, Ignored: t.Ignores, Hide: t.first.unknownSecrets().hide}
+func (t *Test) Recorder() state.Recorder {
+	return state.Recorder{Placeholders: t.placeholders, Seed: t.template.rows, Ignored: t.Ignores, Hide: t.first.unknownSecrets().hide}
 }
 
 // LearnSetup runs Setup again, and masks the values that it generates. They are the same in all runs of a test, but not in the next test.
@@ -143,7 +143,7 @@ func (t *Test) Finish() error {
 		return nil
 	}
 	now, err := r.snapshot()
-	if err != nil || len(r.diff(t.Result(), now)) == 0 { // as after a heartbeat
+	if err != nil || len(r.diff(t.FinalState(), now)) == 0 { // as after a heartbeat
 		return err
 	}
 	return r.explainLateWork()

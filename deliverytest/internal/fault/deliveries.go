@@ -3,7 +3,7 @@ package fault
 import (
 	"time"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
 // This file decides whether an outage goes on until the broker drops its message.
@@ -24,7 +24,7 @@ type deliveries struct {
 	limit, attempts, most int
 }
 
-func (d *deliveries) add(r step.Requeue, attempts int, now time.Time) {
+func (d *deliveries) add(r op.Requeue, attempts int, now time.Time) {
 	if r.IsDelayed && d.requeues == nil {
 		return
 	}

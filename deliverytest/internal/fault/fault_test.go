@@ -6,30 +6,30 @@ import (
 	"testing"
 	"time"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
 var (
-	insert = step.Step{Kind: step.Write, Server: "db", Name: "INSERT a", CommitsItself: true}
-	update = step.Step{Kind: step.Write, Server: "db", Name: "UPDATE b"}
-	poll   = step.Step{Kind: step.Poll, Server: "db", Name: "poll SELECT outbox"}
-	ack    = step.Step{Kind: step.Ack, Name: step.Acknowledgement}
+	insert = op.Operation{Kind: op.Write, Server: "db", Name: "INSERT a", Autocommits: true}
+	update = op.Operation{Kind: op.Write, Server: "db", Name: "UPDATE b"}
+	poll   = op.Operation{Kind: op.Poll, Server: "db", Name: "poll SELECT outbox"}
+	ack    = op.Operation{Kind: op.Ack, Name: op.Acknowledgement}
 
-	publish     = step.Step{Kind: step.Publish, Server: "broker", Name: "publish t"}
-	unconfirmed = step.Step{Kind: step.Publish, Server: "broker", Name: "publish u", Risk: step.Unconfirmed}
-	transient   = step.Step{Kind: step.Publish, Server: "broker", Name: "publish v", Risk: step.Transient}
-	unrouted    = step.Step{Kind: step.Publish, Server: "broker", Name: "publish w", IsUnrouted: true}
+	publish     = op.Operation{Kind: op.Publish, Server: "broker", Name: "publish t"}
+	unconfirmed = op.Operation{Kind: op.Publish, Server: "broker", Name: "publish u", Risk: op.Unconfirmed}
+	transient   = op.Operation{Kind: op.Publish, Server: "broker", Name: "publish v", Risk: op.Transient}
+	unrouted    = op.Operation{Kind: op.Publish, Server: "broker", Name: "publish w", IsUnrouted: true}
 
-	fetch = step.Step{Kind: step.Fetch, Server: "host", Name: "GET host"}
-	send  = step.Step{Kind: step.Send, Server: "host", Name: "POST host"}
-	reply = step.Step{Kind: step.Reply, Server: "host", Name: "answer to POST host"}
+	fetch = op.Operation{Kind: op.HTTPRead, Server: "host", Name: "GET host"}
+	send  = op.Operation{Kind: op.HTTPWrite, Server: "host", Name: "POST host"}
+	reply = op.Operation{Kind: op.HTTPResponse, Server: "host", Name: "answer to POST host"}
 )
 
 // TestTable says which steps each row fits. Users store its name.
 func TestTable(t *testing.T) {
-	second := step.Step{Kind: step.Write, Name: "UPDATE c", MayLoseTx: true}
-	steps := []step.Step{second, insert, poll, publish, unconfirmed, transient, unrouted, fetch, send, reply}
-	want := map[string][]step.Step{
+	second := op.Operation{Kind: op.Write, Name: "UPDATE c", MayLoseTx: true}
+	steps := []op.Operation{second, insert, poll, publish, unconfirmed, transient, unrouted, fetch, send, reply}
+	want := map[string][]op.Operation{
 		"crash":           {second, insert, publish, unconfirmed, transient, unrouted, fetch, send, reply},
 		"no confirmation": {unconfirmed},
 		"failure":         {second, insert, poll, publish, transient, unrouted, fetch, send},
@@ -45,44 +45,44 @@ func TestTable(t *testing.T) {
 		t.Errorf("the table has %d rows, and this test %d", len(Table), len(want))
 	}
 	for _, kind := range Table {
-		for _, s := range steps {
-			if fits := slices.ContainsFunc(want[kind.Name], func(w step.Step) bool { return w.Name == s.Name }); kind.Fits(s) != fits {
-				t.Errorf("%s fits %s: want %v", kind.Name, s.Name, fits)
+		for _, o := range steps {
+			if fits := slices.ContainsFunc(want[kind.Name], func(w op.Operation) bool { return w.Name == o.Name }); kind.Fits(o) != fits {
+				t.Errorf("%s fits %s: want %v", kind.Name, o.Name, fits)
 			}
 		}
 	}
 }
 
 func TestMeet(t *testing.T) {
-	words := map[string]string{"": "ok", "FAILS": "fails", "FAILS, and its session ends": "ends", LateAnswer.Remark: "late", Crash.Remark: "crash", NoConfirmation.Remark: "lost", Pause.Remark: "paused"}
+	words := map[string]string{"": "ok", "FAILS": "fails", "FAILS, and its session ends": "ends", AmbiguousFailure.Remark: "late", Crash.Remark: "crash", NoConfirmation.Remark: "lost", Pause.Remark: "paused"}
 	for _, test := range []struct {
 		name  string
 		fault Fault
-		steps []step.Step
+		steps []op.Operation
 		// want has a word for each step, and then what is true of the fault.
 		want string
 	}{
-		{"no fault", Fault{}, []step.Step{insert, ack}, "ok ok"},
-		{"another message", Fault{Kind: Crash, Message: 1, Step: "INSERT a"}, []step.Step{insert}, "ok"},
-		{"a repeated step", Fault{Kind: Crash, Step: "INSERT a (2)"}, []step.Step{insert, insert}, "ok crash injected"},
-		{"a pause", Fault{Kind: Pause, Step: "INSERT a"}, []step.Step{insert, update}, "paused ok"},
-		{"a retry", Fault{Kind: Failure, Step: "INSERT a"}, []step.Step{insert, insert, ack}, "fails ok ok injected sequel"},
-		{"an ignored error", Fault{Kind: Failure, Step: "INSERT a"}, []step.Step{insert, publish, ack}, "fails ok ok injected swallowed"},
-		{"an ignored answer", Fault{Kind: LateAnswer, Step: "INSERT a"}, []step.Step{insert, ack}, "late ok injected swallowed"},
-		{"a loss is no error", Fault{Kind: NoConfirmation, Step: "publish u"}, []step.Step{unconfirmed, ack}, "lost ok injected"},
-		{"the error of a relay", Fault{Kind: Failure, Step: "publish t"}, []step.Step{poll, publish, ack}, "ok fails ok injected relay"},
-		{"an outage of one server", Fault{Kind: Outage, Step: "INSERT a"}, []step.Step{insert, publish, update}, "ends ok fails injected sequel down"},
-		{"the end of an outage", Fault{Kind: Outage, Step: "INSERT a"}, []step.Step{insert, update, insert, insert, insert}, "ends fails fails fails ok injected sequel"},
-		{"a woken relay", Fault{Kind: Crash, Step: "publish t (2)", FailsFirst: "publish t"}, []step.Step{publish, insert, publish}, "fails ok crash injected"},
-		{"another first step", Fault{Kind: Failure, Step: "SELECT a", IsAtFirst: true}, []step.Step{unconfirmed, insert, insert}, "ok fails ok injected sequel"},
-		{"an outage without answers", Fault{Kind: Outage, Step: "publish t"}, []step.Step{publish, unconfirmed}, "fails lost injected sequel down"},
+		{"no fault", Fault{}, []op.Operation{insert, ack}, "ok ok"},
+		{"another message", Fault{Kind: Crash, Message: 1, Operation: "INSERT a"}, []op.Operation{insert}, "ok"},
+		{"a repeated step", Fault{Kind: Crash, Operation: "INSERT a (2)"}, []op.Operation{insert, insert}, "ok crash injected"},
+		{"a pause", Fault{Kind: Pause, Operation: "INSERT a"}, []op.Operation{insert, update}, "paused ok"},
+		{"a retry", Fault{Kind: Failure, Operation: "INSERT a"}, []op.Operation{insert, insert, ack}, "fails ok ok injected sequel"},
+		{"an ignored error", Fault{Kind: Failure, Operation: "INSERT a"}, []op.Operation{insert, publish, ack}, "fails ok ok injected swallowed"},
+		{"an ignored answer", Fault{Kind: AmbiguousFailure, Operation: "INSERT a"}, []op.Operation{insert, ack}, "late ok injected swallowed"},
+		{"a loss is no error", Fault{Kind: NoConfirmation, Operation: "publish u"}, []op.Operation{unconfirmed, ack}, "lost ok injected"},
+		{"the error of a relay", Fault{Kind: Failure, Operation: "publish t"}, []op.Operation{poll, publish, ack}, "ok fails ok injected relay"},
+		{"an outage of one server", Fault{Kind: Outage, Operation: "INSERT a"}, []op.Operation{insert, publish, update}, "ends ok fails injected sequel down"},
+		{"the end of an outage", Fault{Kind: Outage, Operation: "INSERT a"}, []op.Operation{insert, update, insert, insert, insert}, "ends fails fails fails ok injected sequel"},
+		{"a woken relay", Fault{Kind: Crash, Operation: "publish t (2)", FailsFirst: "publish t"}, []op.Operation{publish, insert, publish}, "fails ok crash injected"},
+		{"another first step", Fault{Kind: Failure, Operation: "SELECT a", IsAtFirst: true}, []op.Operation{unconfirmed, insert, insert}, "ok fails ok injected sequel"},
+		{"an outage without answers", Fault{Kind: Outage, Operation: "publish t"}, []op.Operation{publish, unconfirmed}, "fails lost injected sequel down"},
 	} {
-		f, w := &State{Fault: test.fault, Attempts: 3}, step.NewWork(0, false)
+		f, w := &State{Fault: test.fault, Attempts: 3}, op.NewWork(0, false)
 		var got []string
-		for _, s := range test.steps {
-			got = append(got, words[f.Meet(w, s, time.Time{}).Remark])
+		for _, o := range test.steps {
+			got = append(got, words[f.Meet(w, o, time.Time{}).Remark])
 		}
-		for i, isTrue := range []bool{f.IsInjected(), f.HasSequel, f.IsDown(), f.IsSwallowed(), f.IsInRelay} {
+		for i, isTrue := range []bool{f.IsInjected(), f.HasLaterOperation, f.IsDown(), f.IsSwallowed(), f.IsInRelay} {
 			if isTrue {
 				got = append(got, []string{"injected", "sequel", "down", "swallowed", "relay"}[i])
 			}
@@ -94,11 +94,11 @@ func TestMeet(t *testing.T) {
 }
 
 func TestOutageStaysInItsWork(t *testing.T) {
-	f, w, start := &State{Fault: Fault{Kind: Outage, Step: "INSERT a"}, Attempts: 9}, step.NewWork(0, false), time.Unix(100, 0)
+	f, w, start := &State{Fault: Fault{Kind: Outage, Operation: "INSERT a"}, Attempts: 9}, op.NewWork(0, false), time.Unix(100, 0)
 	for _, seconds := range []time.Duration{0, 1, 5, 7} {
 		f.Meet(w, insert, start.Add(seconds*time.Second))
 	}
-	if effect := f.Meet(step.NewWork(0, false), insert, start); effect.GivesError() || f.Backoff != 4*time.Second {
+	if effect := f.Meet(op.NewWork(0, false), insert, start); effect.GivesError() || f.Backoff != 4*time.Second {
 		t.Errorf("a redelivery meets %+v, and the backoff is %v", effect, f.Backoff)
 	}
 }
@@ -125,45 +125,45 @@ func TestOutageUsesUpDeliveries(t *testing.T) {
 		{"no limit", each(ms), 99, 0, 3, false},
 		{"high limit", each(ms), 99, 1 << 30, 3, false},
 	} {
-		f, w, now := &State{Fault: Fault{Kind: Outage, Step: "INSERT a"}, Attempts: 3}, step.NewWork(0, false), time.Unix(100, 0)
+		f, w, now := &State{Fault: Fault{Kind: Outage, Operation: "INSERT a"}, Attempts: 3}, op.NewWork(0, false), time.Unix(100, 0)
 		for effect := f.Meet(w, insert, now); effect.GivesError(); effect = f.Meet(w, insert, now) {
-			if f.Refusals.Max() <= test.requeues {
-				f.Requeued(step.Requeue{Limit: test.limit}, now)
+			if f.Failures.Max() <= test.requeues {
+				f.Requeued(op.Requeue{Limit: test.limit}, now)
 			}
-			now = now.Add(test.pause(f.Refusals.Max()))
+			now = now.Add(test.pause(f.Failures.Max()))
 		}
-		if f.Refusals.Max() != test.attempts || f.HasEndedByTime() != test.endsByTime {
-			t.Errorf("%s: it lasts for %d attempts, and HasEndedByTime is %v", test.name, f.Refusals.Max(), f.HasEndedByTime())
+		if f.Failures.Max() != test.attempts || f.HasEndedByTime() != test.endsByTime {
+			t.Errorf("%s: it lasts for %d attempts, and HasEndedByTime is %v", test.name, f.Failures.Max(), f.HasEndedByTime())
 		}
 	}
 }
 
 func TestOutageOutlastsRetriesInEachDelivery(t *testing.T) {
 	const tries, limit = 5, 10
-	f, w, now := &State{Fault: Fault{Kind: Outage, Step: "INSERT a"}, Attempts: tries + 1}, step.NewWork(0, false), time.Unix(100, 0)
+	f, w, now := &State{Fault: Fault{Kind: Outage, Operation: "INSERT a"}, Attempts: tries + 1}, op.NewWork(0, false), time.Unix(100, 0)
 	for effect := f.Meet(w, insert, now); effect.GivesError(); effect = f.Meet(w, insert, now) {
-		if f.Refusals.Max()%tries == 0 {
-			f.Requeued(step.Requeue{Limit: limit}, now)
+		if f.Failures.Max()%tries == 0 {
+			f.Requeued(op.Requeue{Limit: limit}, now)
 		}
 	}
-	if got := f.Refusals.Max(); got < tries*limit {
+	if got := f.Failures.Max(); got < tries*limit {
 		t.Errorf("it lasts for only %d attempts", got)
 	}
 }
 
 func TestMeetPoll(t *testing.T) {
-	f, w := &State{Fault: Fault{Kind: Failure, Step: poll.Name}}, step.NewWork(0, false)
-	if got := []step.Verdict{f.MeetPoll(w, "poll other").Before, f.MeetPoll(w, poll.Name).Before, f.MeetPoll(w, poll.Name).Before}; !slices.Equal(got, []step.Verdict{step.Pass, step.Fail, step.Pass}) {
+	f, w := &State{Fault: Fault{Kind: Failure, Operation: poll.Name}}, op.NewWork(0, false)
+	if got := []op.Verdict{f.MeetPoll(w, "poll other").Before, f.MeetPoll(w, poll.Name).Before, f.MeetPoll(w, poll.Name).Before}; !slices.Equal(got, []op.Verdict{op.Pass, op.Fail, op.Pass}) {
 		t.Errorf("got %v", got)
 	}
 }
 
 func TestMeetReturn(t *testing.T) {
-	f, w := &State{Fault: Fault{Kind: Crash, Step: step.Acknowledgement}}, step.NewWork(0, false)
+	f, w := &State{Fault: Fault{Kind: Crash, Operation: op.Acknowledgement}}, op.NewWork(0, false)
 	if !f.MeetReturn(w) || f.MeetReturn(w) {
 		t.Error("only the first return should crash")
 	}
-	f = &State{Fault: Fault{Kind: Failure, Step: insert.Name}}
+	f = &State{Fault: Fault{Kind: Failure, Operation: insert.Name}}
 	if f.Meet(w, insert, time.Time{}); f.MeetReturn(w) || !f.IsSwallowed() {
 		t.Error("nil after an error should count as swallowed")
 	}

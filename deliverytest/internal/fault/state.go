@@ -4,16 +4,16 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
 // A Fault is the one disturbance of a run. Its zero value is none.
 type Fault struct {
-	Kind    *Kind
-	Message int
-	Step    string
-	// IsOvertaken is set if the step hangs until the next message has been sent.
-	IsOvertaken bool
+	Kind      *Kind
+	Message   int
+	Operation string
+	// AwaitsNextMessage is set if the step hangs until the next message has been sent.
+	AwaitsNextMessage bool
 	// IsOptional is set if the run may lack the step, since no undisturbed run has shown what a service does in its situation.
 	IsOptional bool
 	// IsAtFirst is set if the first step with an answer takes the place of Step, since a batch may have other steps than one message.
@@ -42,87 +42,87 @@ type State struct {
 	Phase    Phase
 	// IsInRelay reports whether the step belongs to a relay.
 	IsInRelay bool
-	// HasSequel reports whether its work has gone on to use its server, so that an outage differs from a failure.
-	HasSequel bool
-	// Refusals counts the failures of each step, and Backoff is the longest time between two.
-	Refusals step.Counts
+	// HasLaterOperation reports whether its work has gone on to use its server, so that an outage differs from a failure.
+	HasLaterOperation bool
+	// Failures counts the failures of each step, and Backoff is the longest time between two.
+	Failures op.Counts
 	Backoff  time.Duration
 	// HasFailedFirst reports whether the step FailsFirst has done so.
 	HasFailedFirst bool
 
 	deliveries deliveries
 
-	work                          *step.Work
+	work                          *op.Work
 	server                        string
-	refused                       time.Time
+	lastFailure                   time.Time
 	isAcknowledged, isSessionLost bool
 }
 
 // Meet adds s to w, and returns what happens to it. That is the zero Kind for most steps.
-func (f *State) Meet(w *step.Work, s step.Step, now time.Time) (effect Kind) {
-	name := w.Add(s)
-	if f.IsAtFirst && f.Awaits(w) && s.Kind != step.Ack && hasAnswer(s) {
-		f.Step = name
+func (f *State) Meet(w *op.Work, o op.Operation, now time.Time) (effect Kind) {
+	name := w.Add(o)
+	if f.IsAtFirst && f.Awaits(w) && o.Kind != op.Ack && hasResponse(o) {
+		f.Operation = name
 	}
 	switch {
 	case name == f.FailsFirst && f.Awaits(w) && !f.HasFailedFirst:
 		f.HasFailedFirst = true
 		return *Failure
-	case f.hits(w, name):
+	case f.reaches(w, name):
 		// Only the first refusal ends a session. Drivers repeat a statement by themselves on a dead one, which would count as an attempt.
-		if f.server, effect = s.Server, *f.Kind; effect.Then == KeepFailing && s.IsStatement() {
-			effect.Before, effect.Remark, f.isSessionLost = step.Down, "FAILS, and its session ends", true
+		if f.server, effect = o.Server, *f.Kind; effect.Then == KeepFailing && o.IsStatement() {
+			effect.Before, effect.Remark, f.isSessionLost = op.Down, "FAILS, and its session ends", true
 		}
-	case f.IsInjected() && f.work == w && f.server == s.Server:
-		f.HasSequel = true
+	case f.IsInjected() && f.work == w && f.server == o.Server:
+		f.HasLaterOperation = true
 		if f.IsDown() {
 			effect = *f.Kind
 		}
 	}
-	if effect.GivesError() && !hasAnswer(s) {
+	if effect.GivesError() && !hasResponse(o) {
 		effect = *NoConfirmation
 	}
-	if effect.GivesError() || effect.Before == step.Lose || effect.Before == step.Misroute {
-		f.refuse(s, now)
+	if effect.GivesError() || effect.Before == op.Lose || effect.Before == op.Misroute {
+		f.recordFailure(o, now)
 	}
-	if s.Name == step.Acknowledgement && w.Counts[s.Name] == 1 && f.work == w {
-		f.isAcknowledged = f.Refusals != nil && !f.IsInRelay && w.Counts[f.Step] == 1 // a handler's step has failed, and was not made again
+	if o.Name == op.Acknowledgement && w.Counts[o.Name] == 1 && f.work == w {
+		f.isAcknowledged = f.Failures != nil && !f.IsInRelay && w.Counts[f.Operation] == 1 // a handler's step has failed, and was not made again
 	}
 	return effect
 }
 
 // MeetPoll returns what happens to a round of a poll, which is no step unless it finds work.
-func (f *State) MeetPoll(w *step.Work, name string) Kind {
-	if f.hits(w, name) {
+func (f *State) MeetPoll(w *op.Work, name string) Kind {
+	if f.reaches(w, name) {
 		return *f.Kind
 	}
 	return Kind{}
 }
 
 // MeetReturn is told that a function has returned nil for w. It reports whether the process crashes there.
-func (f *State) MeetReturn(w *step.Work) (crashes bool) {
+func (f *State) MeetReturn(w *op.Work) (crashes bool) {
 	f.isAcknowledged = f.isAcknowledged || f.IsInjected() && f.work == w
-	return f.hits(w, step.Acknowledgement)
+	return f.reaches(w, op.Acknowledgement)
 }
 
-// hits reports whether the named step of w is the one for f, and records that.
-func (f *State) hits(w *step.Work, name string) bool {
-	if !f.Awaits(w) || f.Step != name {
+// reaches reports whether the named step of w is the one for f, and records that.
+func (f *State) reaches(w *op.Work, name string) bool {
+	if !f.Awaits(w) || f.Operation != name {
 		return false
 	}
 	f.Phase, f.work, f.IsInRelay = Active, w, w.HasPolled()
 	return true
 }
 
-func (f *State) refuse(s step.Step, now time.Time) {
-	isFirst := f.Refusals == nil
+func (f *State) recordFailure(o op.Operation, now time.Time) {
+	isFirst := f.Failures == nil
 	if isFirst {
-		f.Refusals = step.Counts{}
+		f.Failures = op.Counts{}
 	} else {
-		f.Backoff = max(f.Backoff, now.Sub(f.refused))
+		f.Backoff = max(f.Backoff, now.Sub(f.lastFailure))
 	}
-	f.Refusals[s.Name]++
-	f.refused = now
+	f.Failures[o.Name]++
+	f.lastFailure = now
 	if !isFirst {
 		f.endIfDue()
 	}
@@ -130,7 +130,7 @@ func (f *State) refuse(s step.Step, now time.Time) {
 
 // endIfDue ends an outage that has had its attempts, unless those are so quick that the broker's limit is at stake.
 func (f *State) endIfDue() {
-	switch d, attempts := &f.deliveries, f.Refusals.Max(); {
+	switch d, attempts := &f.deliveries, f.Failures.Max(); {
 	case attempts < f.Attempts: // a bounded retry may still give up
 	case !d.areLimited(): // the broker will not drop the message, or has done so
 		f.Phase = Over
@@ -141,10 +141,10 @@ func (f *State) endIfDue() {
 	}
 }
 
-// Requeued implements that of [step.Gate].
-func (f *State) Requeued(r step.Requeue, now time.Time) {
+// Requeued implements that of [op.Gate].
+func (f *State) Requeued(r op.Requeue, now time.Time) {
 	if f.IsDown() {
-		f.deliveries.add(r, f.Refusals.Max(), now)
+		f.deliveries.add(r, f.Failures.Max(), now)
 		f.endIfDue()
 	}
 }
@@ -160,19 +160,19 @@ func (f *State) Begin() { f.Phase = Active }
 
 // HasStalled reports whether a program that makes no progress now has shown a harm. In an outage it has, if it has never come back.
 func (f *State) HasStalled() bool {
-	return f.IsHit() && (f.Kind.MayStall || f.IsDown() && f.Refusals.Max() == 1 && f.isSessionLost)
+	return f.IsReached() && (f.Kind.MayStall || f.IsDown() && f.Failures.Max() == 1 && f.isSessionLost)
 }
 
 // Awaits reports whether the step of f is still to come in w.
-func (f *State) Awaits(w *step.Work) bool {
-	return f.Kind != nil && !f.IsHit() && f.Message == w.Message
+func (f *State) Awaits(w *op.Work) bool {
+	return f.Kind != nil && !f.IsReached() && f.Message == w.Message
 }
 
-// IsHit reports whether the step of f has come.
-func (f *State) IsHit() bool { return f.Phase != Pending }
+// IsReached reports whether the step of f has come.
+func (f *State) IsReached() bool { return f.Phase != Pending }
 
 // IsInjected reports whether a step has failed or hung, or a process has crashed.
-func (f *State) IsInjected() bool { return f.HasFailedFirst || f.IsHit() && !f.Kind.IsRace() }
+func (f *State) IsInjected() bool { return f.HasFailedFirst || f.IsReached() && !f.Kind.IsRace() }
 
 // IsDown reports whether an outage is going on.
 func (f *State) IsDown() bool { return f.Phase == Active && f.Kind.Then == KeepFailing }
@@ -182,5 +182,5 @@ func (f *State) IsSwallowed() bool { return f.isAcknowledged && f.Kind.GivesErro
 
 // Missed describes a fault whose step has not come.
 func (f *State) Missed() string {
-	return fmt.Sprintf("the step %q of the undisturbed run did not come this time, so this run shows nothing", f.Step)
+	return fmt.Sprintf("the step %q of the undisturbed run did not come this time, so this run shows nothing", f.Operation)
 }

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/fault"
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
 const (
@@ -22,17 +22,17 @@ type process struct {
 	isInTx bool
 }
 
-func start(t *testing.T, h *Habits, mode Mode) *process {
-	w := &Watch{Habits: h, Fault: new(fault.State), Mode: mode, Timeout: timeout}
+func start(t *testing.T, h *Profile, mode Mode) *process {
+	w := &Watch{Profile: h, Fault: new(fault.State), Mode: mode, Timeout: timeout}
 	return &process{Tracker: w.NewTracker(), T: t, now: time.Unix(1000, 0)}
 }
 
 // learning returns a process that has started, and has made the given statements every second while it was idle.
 func learning(t *testing.T, routines ...string) *process {
-	p := start(t, new(Habits), Undisturbed)
+	p := start(t, new(Profile), FaultFree)
 	p.watch.Learn(p.now, func() {})
 	p.does("SELECT version", 1)
-	p.Phase, p.watch.Learner.IsIdle = Resting, true
+	p.Phase, p.watch.Learner.IsIdle = Idle, true
 	for range 2 {
 		for _, name := range routines {
 			p.does(name, 0)
@@ -44,7 +44,7 @@ func learning(t *testing.T, routines ...string) *process {
 }
 
 // relayHabits returns those of a program whose relay polls every second.
-func relayHabits(t *testing.T) *Habits {
+func relayHabits(t *testing.T) *Profile {
 	p := learning(t, poll)
 	p.gets()
 	p.does(insert, 1)
@@ -58,21 +58,21 @@ func relayHabits(t *testing.T) *Habits {
 func (p *process) sleeps(d time.Duration) { p.now = p.now.Add(d) }
 
 func (p *process) gets() {
-	p.Phase, p.Work = Working, step.NewWork(0, false)
+	p.Phase, p.Work = Working, op.NewWork(0, false)
 	p.Advances(p.now)
 }
 
 func (p *process) sends(name string) Request {
 	verb, _, _ := strings.Cut(name, " ")
-	kinds := map[string]step.Kind{"SELECT": step.Query, "INSERT": step.Write, "UPDATE": step.Write, "BEGIN": step.Begin, "COMMIT": step.Commit, "publish": step.Publish}
-	return p.Sends(step.Step{Kind: kinds[verb], Name: name, Text: name, Shape: name}, p.now)
+	kinds := map[string]op.Kind{"SELECT": op.Query, "INSERT": op.Write, "UPDATE": op.Write, "BEGIN": op.Begin, "COMMIT": op.Commit, "publish": op.Publish}
+	return p.Sends(op.Operation{Kind: kinds[verb], Name: name, Text: name, Shape: name}, p.now)
 }
 
 // does makes a step that returns or changes the given number of rows.
 func (p *process) does(name string, rows int) Request {
 	p.isInTx = name == "BEGIN" || p.isInTx && name != "COMMIT"
 	q := p.sends(name)
-	p.Answered(q, step.Answer{Rows: rows, IsInTx: p.isInTx}, p.now)
+	p.Receives(q, op.Response{Rows: rows, IsInTx: p.isInTx}, p.now)
 	return q
 }
 
@@ -86,29 +86,29 @@ func (p *process) awaits(want string) {
 func (p *process) rests() {
 	p.Helper()
 	p.awaits("")
-	if p.sleeps(p.Quiet()); !p.Rests(p.Events, p.Quiet(), p.now) {
+	if p.sleeps(p.Quiet()); !p.BecomesIdle(p.Events, p.Quiet(), p.now) {
 		p.Error("it is not at rest")
 	}
-	p.Phase = Resting
+	p.Phase = Idle
 }
 
 // The next five tests follow the list in the package comment.
 
 func TestStepUnderWay(t *testing.T) {
-	p := start(t, new(Habits), Disturbed)
+	p := start(t, new(Profile), WithFault)
 	p.gets()
 	event, q := p.Events, p.sends(insert)
-	if p.Rests(event, 0, p.now) {
+	if p.BecomesIdle(event, 0, p.now) {
 		t.Error("it rests during a step")
 	}
-	if p.Answered(q, step.Answer{}, p.now); p.Rests(event, 0, p.now) {
+	if p.Receives(q, op.Response{}, p.now); p.BecomesIdle(event, 0, p.now) {
 		t.Error("it rests, although it has acted since it was asked")
 	}
 	p.rests()
 }
 
 func TestOpenClaim(t *testing.T) {
-	p := start(t, relayHabits(t), Disturbed)
+	p := start(t, relayHabits(t), WithFault)
 	p.gets()
 	p.does("BEGIN", 0)
 	p.does(poll, 1)
@@ -116,25 +116,25 @@ func TestOpenClaim(t *testing.T) {
 	p.does("COMMIT", 0)
 	p.does(poll, 0)
 	p.rests()
-	if len(p.Work.Steps) != 1 || p.Work.Steps[0].Name != "poll SELECT jobs" {
-		t.Errorf("the steps are %+v", p.Work.Steps)
+	if len(p.Work.Operations) != 1 || p.Work.Operations[0].Name != "poll SELECT jobs" {
+		t.Errorf("the steps are %+v", p.Work.Operations)
 	}
 }
 
 func TestPollAfterLastStep(t *testing.T) {
 	const repeat = "repeat its poll " + poll
-	p := start(t, relayHabits(t), Disturbed)
+	p := start(t, relayHabits(t), WithFault)
 	p.gets()
 	early := p.sends(poll)
 	p.does(insert, 1)
-	p.Answered(early, step.Answer{}, p.now)
+	p.Receives(early, op.Response{}, p.now)
 	p.awaits(repeat)
 	p.does(poll, 1)
 	p.awaits(repeat)
 	p.does(poll, 1) // it has found a row twice without a step, so it has no use for that
 	p.awaits("")
 
-	p = start(t, relayHabits(t), Undisturbed) // no result will show that the first poll has missed a row
+	p = start(t, relayHabits(t), FaultFree) // no result will show that the first poll has missed a row
 	p.gets()
 	p.does(poll, 0)
 	p.awaits(repeat)
@@ -162,26 +162,26 @@ func TestQuiet(t *testing.T) {
 		want    time.Duration
 	}{
 		{name: "as a rule"},
-		{name: "without a result", watch: Watch{Mode: Undisturbed}, want: Reaction},
+		{name: "without a result", watch: Watch{Mode: FaultFree}, want: Reaction},
 		{name: "before the fault", fault: fault.Crash, want: timeout / 4},
 		{name: "before the fault, with a stranded row", watch: Watch{IsStranded: true}, fault: fault.Crash, want: timeout},
 		{name: "before the fault of a later message", fault: fault.Crash, message: 1, want: Reaction},
 		{name: "with work from memory", lag: time.Second, want: 2*time.Second + Reaction},
 		{name: "after an early acknowledgement", watch: Watch{IsUnacknowledged: true}, want: timeout / 10},
-		{name: "after one, with the usual result", watch: Watch{IsUnacknowledged: true, Mode: Usual}, want: Reaction},
+		{name: "after one, with the usual result", watch: Watch{IsUnacknowledged: true, Mode: Replay}, want: Reaction},
 	} {
 		w, now := &test.watch, time.Unix(1000, 0)
-		w.Habits, w.Fault, w.Timeout = &Habits{lag: test.lag}, &fault.State{Fault: fault.Fault{Kind: test.fault, Message: test.message, Step: "a"}}, timeout
+		w.Profile, w.Fault, w.Timeout = &Profile{lag: test.lag}, &fault.State{Fault: fault.Fault{Kind: test.fault, Message: test.message, Operation: "a"}}, timeout
 		p := w.NewTracker()
-		p.Work = step.NewWork(0, false)
-		if p.Acts(now); p.Rests(1, p.Quiet(), now.Add(test.want-1)) || !p.Rests(1, p.Quiet(), now.Add(test.want)) {
+		p.Work = op.NewWork(0, false)
+		if p.Acts(now); p.BecomesIdle(1, p.Quiet(), now.Add(test.want-1)) || !p.BecomesIdle(1, p.Quiet(), now.Add(test.want)) {
 			t.Errorf("%s: got %v, want %v", test.name, p.Quiet(), test.want)
 		}
 	}
 }
 
 func TestFollower(t *testing.T) {
-	p := start(t, relayHabits(t), Disturbed)
+	p := start(t, relayHabits(t), WithFault)
 	p.gets()
 	if p.AwaitedPoll(true, p.now) == "" || p.AwaitedPoll(true, p.now.Add(timeout)) != "" || p.AwaitedPoll(false, p.now.Add(timeout)) == "" {
 		t.Error("only a replica that has waited long for a lock is excused from its poll")
@@ -190,17 +190,17 @@ func TestFollower(t *testing.T) {
 
 // Users store these names.
 func TestSteps(t *testing.T) {
-	p := start(t, relayHabits(t), Disturbed)
+	p := start(t, relayHabits(t), WithFault)
 	var got []string
 	do := func(names ...string) {
 		for _, name := range names {
-			if q := p.does(name, 0); q.IsStep {
+			if q := p.does(name, 0); q.IsWork {
 				got = append(got, q.Name)
 			}
 		}
 	}
 	do("SELECT version", insert)
-	p.Work = step.NewWork(0, false) // it takes over a message while it starts
+	p.Work = op.NewWork(0, false) // it takes over a message while it starts
 	do("SELECT version", "SELECT new", insert)
 	p.gets()
 	do("BEGIN", poll, "COMMIT", "BEGIN", "SELECT new", mark, "publish t", "COMMIT")
@@ -221,7 +221,7 @@ func TestRelayOrGauge(t *testing.T) {
 		p.does(gauge, 1)
 	}
 	p.rests()
-	if h := p.watch.Habits; !h.IsRelay(poll) || h.IsRelay(gauge) || !h.IsPolled("jobs") || h.IsPolled("statistics") || !h.MayRelay() || len(h.polls()) != 1 {
+	if h := p.watch.Profile; !h.IsRelay(poll) || h.IsRelay(gauge) || !h.IsPolled("jobs") || h.IsPolled("statistics") || !h.MayRelay() || len(h.polls()) != 1 {
 		t.Errorf("got %+v", h)
 	}
 }
@@ -238,8 +238,8 @@ func TestPollsWithoutWork(t *testing.T) {
 		{usage{name: "DELETE outbox", count: 2, period: time.Minute}, false, false},
 		{usage{name: "DELETE outbox", count: 2, period: time.Second}, true, false},
 	} {
-		test.usage.role = routine
-		if h := (&Habits{shapes: map[string]usage{"": test.usage}}); h.HasPoll() != test.isAwaited || h.MayRelay() != test.isRelay {
+		test.usage.role = background
+		if h := (&Profile{shapes: map[string]usage{"": test.usage}}); h.HasPoll() != test.isAwaited || h.MayRelay() != test.isRelay {
 			t.Errorf("%+v: got %v and %v", test.usage, h.HasPoll(), h.MayRelay())
 		}
 	}
@@ -302,20 +302,20 @@ func TestLoopThatStartsLate(t *testing.T) {
 	for _, isAcknowledged := range []bool{true, false} { // before that, its handler may be waiting for something
 		p := learning(t)
 		if p.gets(); isAcknowledged {
-			p.Work.Add(step.Step{Kind: step.Ack, Name: step.Acknowledgement})
+			p.Work.Add(op.Operation{Kind: op.Ack, Name: op.Acknowledgement})
 		}
 		for range 4 {
 			p.does(poll, 0)
 			p.sleeps(time.Second)
 		}
-		if l := p.watch.Learner; (l.Late != nil) != isAcknowledged || isAcknowledged && len(l.Conclude(l.Window(p.now), p.now).Routines()) != 1 {
+		if l := p.watch.Learner; (l.Late != nil) != isAcknowledged || isAcknowledged && len(l.Conclude(l.Window(p.now), p.now).BackgroundQueries()) != 1 {
 			t.Errorf("acknowledged %v: got %+v", isAcknowledged, l)
 		}
 	}
 }
 
 func TestAdoptPolls(t *testing.T) {
-	p := start(t, new(Habits), Undisturbed)
+	p := start(t, new(Profile), FaultFree)
 	p.watch.Learn(p.now, nil)
 	for i, want := range []bool{false, false, true} {
 		if p.does(poll, 0); p.watch.Learner.AdoptPolls() != want || p.watch.HasPoll() != want {
@@ -330,23 +330,23 @@ func TestHangTime(t *testing.T) {
 	p.gets()
 	p.Acknowledges(p.now.Add(4 * time.Second))
 	w := p.watch
-	for kind, want := range map[step.Kind]time.Duration{step.Ack: 0, step.Publish: 6 * time.Second, step.Write: 6*time.Second + Reaction} {
-		if got := w.HangTime(step.Step{Kind: kind}); got != want {
+	for kind, want := range map[op.Kind]time.Duration{op.Ack: 0, op.Publish: 6 * time.Second, op.Write: 6*time.Second + Reaction} {
+		if got := w.HangTime(op.Operation{Kind: kind}); got != want {
 			t.Errorf("kind %d: got %v, want %v", kind, got, want)
 		}
 	}
-	if w.Fault.Kind = fault.Delay; w.HangTime(step.Step{Kind: step.Publish}) != Reaction || w.String() != "an acknowledgement that takes up to 4s" {
-		t.Errorf("got %v for a delay, and %q", w.HangTime(step.Step{}), w)
+	if w.Fault.Kind = fault.Delay; w.HangTime(op.Operation{Kind: op.Publish}) != Reaction || w.String() != "an acknowledgement that takes up to 4s" {
+		t.Errorf("got %v for a delay, and %q", w.HangTime(op.Operation{}), w)
 	}
 }
 
 func TestHurry(t *testing.T) {
-	p := start(t, new(Habits), Disturbed)
-	check := func(after time.Duration, expire, age bool) {
+	p := start(t, new(Profile), WithFault)
+	check := func(after time.Duration, expire, shift bool) {
 		t.Helper()
 		p.sleeps(after)
-		if e, a := p.Hurry(p.now); e != expire || a != age {
-			t.Errorf("got %v and %v, want %v and %v", e, a, expire, age)
+		if e, a := p.Hurry(p.now); e != expire || a != shift {
+			t.Errorf("got %v and %v, want %v and %v", e, a, expire, shift)
 		}
 	}
 	p.gets()
@@ -362,7 +362,7 @@ func TestHurry(t *testing.T) {
 // A loop that was too slow to be learned is no work, until it finds some.
 func TestUnknownLoop(t *testing.T) {
 	const flags = "SELECT flags"
-	p := start(t, new(Habits), Disturbed)
+	p := start(t, new(Profile), WithFault)
 	p.gets()
 	for i, round := range []struct {
 		name    string
@@ -380,7 +380,7 @@ func TestUnknownLoop(t *testing.T) {
 	}
 	p = learning(t)
 	p.gets()
-	if p.rests(); p.does(flags, 1).IsStep {
+	if p.rests(); p.does(flags, 1).IsWork {
 		t.Error("a statement between two messages is a step of the first")
 	}
 }

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/result"
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
 // A Learner tells the statements that a program makes for a message from those that it makes anyway.
@@ -21,7 +21,7 @@ type Learner struct {
 	Late     *LateWork
 	LastWork time.Time
 
-	*Habits
+	*Profile
 	onLate func()
 	began  time.Time
 	// novelty is the time of the last statement with a new shape, and isRepeating reports whether the program has gone on without one.
@@ -31,123 +31,123 @@ type Learner struct {
 	names map[string]bool
 	// skipped holds the routines that the run has once ended without.
 	skipped map[string]bool
-	// rested is the time of the last step before the run has last ended a message.
-	rested time.Time
+	// idleSince is the time of the last step before the run has last ended a message.
+	idleSince time.Time
 	// hasLateLoop reports whether a loop has begun only after the program was watched.
 	hasLateLoop bool
 }
 
 // A LateWork is something that a program has done when it seemed to be at rest.
 type LateWork struct {
-	step.Step
+	op.Operation
 	// Silence is the time since the last step that was waited for.
 	Silence time.Duration
 }
 
 // Learn makes w learn, from the lasting part of its habits on. onLate is called for the first late work.
 func (w *Watch) Learn(now time.Time, onLate func()) {
-	w.Habits = w.Lasting()
-	w.Learner = &Learner{Habits: w.Habits, onLate: onLate, began: now, names: map[string]bool{}, skipped: map[string]bool{}}
+	w.Profile = w.Lasting()
+	w.Learner = &Learner{Profile: w.Profile, onLate: onLate, began: now, names: map[string]bool{}, skipped: map[string]bool{}}
 }
 
 // sees records a publish or a statement.
-func (l *Learner) sees(t *Tracker, s step.Step, now time.Time) {
-	if s.Kind == step.Publish {
+func (l *Learner) sees(t *Tracker, o op.Operation, now time.Time) {
+	if o.Kind == op.Publish {
 		if t.isAfterWork() {
 			l.LastWork = now
-			l.noteLate(s, now)
+			l.noteLate(o, now)
 		}
 		return
 	}
-	u := l.shapes[s.Shape]
+	u := l.shapes[o.Shape]
 	switch {
-	case u.role == routine:
+	case u.role == background:
 		l.isRepeating = true
-	case u.count == 0, s.IsSchemaWork:
+	case u.count == 0, o.IsMigration:
 		l.novelty = now
-		if t.Phase == Starting && u.count == 0 && (s.IsSchemaWork || !l.names[s.Name]) {
-			t.watch.Progress, l.names[s.Name] = now, true
+		if t.Phase == Starting && u.count == 0 && (o.IsMigration || !l.names[o.Name]) {
+			t.watch.Progress, l.names[o.Name] = now, true
 		}
 	case now.Sub(l.novelty) > 2*Settling && now.Sub(l.LastWork) > 2*Settling:
 		l.isRepeating = true
 	}
-	if !u.last.IsZero() && !s.IsSchemaWork {
+	if !u.last.IsZero() && !o.IsMigration {
 		u.period = max(u.period, now.Sub(u.last))
 	}
-	u.name, u.last = s.Name, now
+	u.name, u.last = o.Name, now
 	u.count++
 	switch {
-	case u.role == routine:
+	case u.role == background:
 	case l.IsIdle:
-		u.role, u.count, u.period = routine, 1, 0 // its use at the start says nothing about its period
+		u.role, u.count, u.period = background, 1, 0 // its use at the start says nothing about its period
 	case t.Work == nil:
 		u.role = atStart
 	case t.Phase == Working:
 		u.role = inWork
-	case t.isAfterWork() && (u.role == inWork || result.IsOutbox(s.Name) && !l.HasPoll()):
-		l.noteLate(s, now)
+	case t.isAfterWork() && (u.role == inWork || state.IsOutbox(o.Name) && !l.HasPoll()):
+		l.noteLate(o, now)
 	}
-	l.shapes[s.Shape] = u
+	l.shapes[o.Shape] = u
 }
 
-// seesAnswer records the answer to a statement that has succeeded.
-func (l *Learner) seesAnswer(t *Tracker, s step.Step, a step.Answer, now time.Time) {
-	u := l.shapes[s.Shape]
-	if u.role == inWork && u.isLoop(t, s, a, now) {
-		u.role, u.isSlowPoll, u.idle, l.hasLateLoop = routine, true, &a, true
-		l.noteLate(s, now)
+// seesResponse records the answer to a statement that has succeeded.
+func (l *Learner) seesResponse(t *Tracker, o op.Operation, response op.Response, now time.Time) {
+	u := l.shapes[o.Shape]
+	if u.role == inWork && u.isLoop(t, o, response, now) {
+		u.role, u.isSlowPoll, u.idle, l.hasLateLoop = background, true, &response, true
+		l.noteLate(o, now)
 	}
-	u.latest = &a
+	u.latest = &response
 	if u.idle == nil || t.Work == nil {
-		u.idle = &a
+		u.idle = &response
 	}
-	isCounted := a.Rows != u.idle.Rows
+	isCounted := response.Rows != u.idle.Rows
 	u.hasCounted = u.hasCounted || isCounted
-	if u.finding == constant && (isCounted || u.showsWork(a)) {
+	if u.finding == constant && (isCounted || u.showsWork(response)) {
 		u.finding = changed
 	}
-	if a.Rows < u.idle.Rows { // it was first seen when it found work
-		u.idle = &a
+	if response.Rows < u.idle.Rows { // it was first seen when it found work
+		u.idle = &response
 	}
-	l.shapes[s.Shape] = u
+	l.shapes[o.Shape] = u
 	switch {
-	case isCounted && u.mayFindWork() && l.skipped[s.Shape]: // an earlier message may have ended too soon
-		l.noteLate(s, now)
-	case u.role != routine && (s.Kind == step.Write || s.Kind == step.Send) && a.Rows > 0:
+	case isCounted && u.mayFindWork() && l.skipped[o.Shape]: // an earlier message may have ended too soon
+		l.noteLate(o, now)
+	case u.role != background && (o.Kind == op.Write || o.Kind == op.HTTPWrite) && response.Rows > 0:
 		l.LastWork = now
 		if t.isAfterWork() {
-			l.noteLate(s, now)
+			l.noteLate(o, now)
 		}
 	}
 }
 
 // isLoop is told the answer to a step. It reports whether that goes on without an effect, long after the acknowledgement.
 // It then belongs to a loop that has started late, as on a busy machine.
-func (u *usage) isLoop(t *Tracker, s step.Step, a step.Answer, now time.Time) bool {
-	isSame := u.latest != nil && a.Rows == u.latest.Rows && a.Digest == u.latest.Digest && (a.Rows == 0 || s.Kind == step.Query)
-	if u.futile++; !isSame || t.Phase != Working || t.Work.Counts[step.Acknowledgement] == 0 {
+func (u *usage) isLoop(t *Tracker, o op.Operation, response op.Response, now time.Time) bool {
+	isSame := u.latest != nil && response.Rows == u.latest.Rows && response.Digest == u.latest.Digest && (response.Rows == 0 || o.Kind == op.Query)
+	if u.futile++; !isSame || t.Phase != Working || t.Work.Counts[op.Acknowledgement] == 0 {
 		u.futile, u.futileSince = 0, now
 	}
 	return u.futile >= 2 && now.Sub(u.futileSince) > 2*ShortPeriod
 }
 
 // isAfterWork reports whether the process is taken to be done with a message.
-func (t *Tracker) isAfterWork() bool { return t.Work != nil && t.Phase == Resting }
+func (t *Tracker) isAfterWork() bool { return t.Work != nil && t.Phase == Idle }
 
-func (l *Learner) noteLate(s step.Step, now time.Time) {
+func (l *Learner) noteLate(o op.Operation, now time.Time) {
 	if l.Late == nil {
-		l.Late = &LateWork{s, now.Sub(l.rested)}
+		l.Late = &LateWork{o, now.Sub(l.idleSince)}
 		l.onLate()
 	}
 }
 
-func (l *Learner) seesRest(t *Tracker) {
-	l.rested = t.Last
+func (l *Learner) seesIdle(t *Tracker) {
+	l.idleSince = t.Last
 	polls := l.polls()
 	for shape, u := range l.shapes {
-		if u.role == routine {
+		if u.role == background {
 			l.skipped[shape] = l.skipped[shape] || !slices.Contains(polls, shape)
-			l.shapes[shape] = u.atRest()
+			l.shapes[shape] = u.whenIdle()
 		}
 	}
 }
@@ -161,7 +161,7 @@ func (l *Learner) HasSettled(ready, now time.Time) bool {
 func (l *Learner) AdoptPolls() bool {
 	for shape, u := range l.shapes {
 		if l.isRepeating && u.count > 1 && u.period >= Settling {
-			u.role, u.isSlowPoll = routine, true
+			u.role, u.isSlowPoll = background, true
 			l.shapes[shape] = u
 		}
 	}
@@ -173,7 +173,7 @@ func (l *Learner) AdoptPolls() bool {
 // If the work came from a loop, the loop has a period of at most the age of the program, and will
 // go on without finding anything. So the statements of the first such window without work are its polls.
 func (l *Learner) Window(now time.Time) time.Duration {
-	if l.Late.Kind == step.Publish || l.hasSkippedLoop() {
+	if l.Late.Kind == op.Publish || l.hasSkippedLoop() {
 		return 0
 	}
 	return now.Sub(l.began)*5/4 + ShortPeriod
@@ -190,11 +190,11 @@ func (l *Learner) hasSkippedLoop() bool {
 }
 
 // Conclude returns the habits that explain the late work, given the window and the time at which the last one has begun.
-func (l *Learner) Conclude(window time.Duration, since time.Time) *Habits {
+func (l *Learner) Conclude(window time.Duration, since time.Time) *Profile {
 	hasLoop := window == 0 && l.hasSkippedLoop()
 	for shape, u := range l.shapes {
-		if u.role != routine && window > 0 && u.last.After(since) {
-			u.role, u.isSlowPoll, u.period, u.idle, hasLoop = routine, true, min(u.period, window), u.latest, true
+		if u.role != background && window > 0 && u.last.After(since) {
+			u.role, u.isSlowPoll, u.period, u.idle, hasLoop = background, true, min(u.period, window), u.latest, true
 			l.shapes[shape] = u
 		}
 	}

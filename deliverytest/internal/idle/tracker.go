@@ -3,7 +3,7 @@ package idle
 import (
 	"time"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
 // A Phase is a part of the life of a process.
@@ -11,7 +11,7 @@ type Phase int
 
 const (
 	Starting Phase = iota // its statements are no steps
-	Resting
+	Idle
 	Working
 	Ended
 )
@@ -24,19 +24,19 @@ const (
 type Tracker struct {
 	Phase Phase
 	// Work is what it is doing, or has done last. It is nil before the first.
-	Work *step.Work
+	Work *op.Work
 	// IsStandby is set for the second process of a race between programs.
 	IsStandby bool
 	// Events counts all that it has done, and Last is the time of the latest.
 	Events int
 	Last   time.Time
-	// Settled is the value of Events when its messages were last found to be acknowledged.
-	Settled int
+	// Acknowledged is the value of Events when its messages were last found to be acknowledged.
+	Acknowledged int
 
 	watch *Watch
 	// busy counts the steps that are under way.
 	busy         int
-	transactions map[step.Session]transaction
+	transactions map[op.Session]transaction
 	// rounds has an entry for the shape of each statement that it has made, and that is no step.
 	rounds map[string]round
 	// unknown holds what it has done with each shape that the undisturbed run has not seen.
@@ -47,8 +47,8 @@ type Tracker struct {
 
 // A transaction is one that a program has open.
 type transaction struct {
-	// lastStep is the name of its latest step, if it has one.
-	lastStep string
+	// lastOperation is the name of its latest step, if it has one.
+	lastOperation string
 	// hasClaim reports whether a poll has found work in it.
 	hasClaim bool
 }
@@ -58,15 +58,15 @@ type round struct{ event, count, empty int }
 
 // A repetition follows a statement that may belong to a loop which is too slow to have been learned.
 type repetition struct {
-	answer step.Answer
-	at     time.Time
+	response op.Response
+	at       time.Time
 	// isFutile is set while it comes slowly, changes nothing, and has the same answer each time.
 	isFutile bool
 }
 
 // NewTracker returns the tracker for a process that is starting.
 func (w *Watch) NewTracker() *Tracker {
-	return &Tracker{watch: w, transactions: map[step.Session]transaction{}, rounds: map[string]round{}, unknown: map[string]repetition{}}
+	return &Tracker{watch: w, transactions: map[op.Session]transaction{}, rounds: map[string]round{}, unknown: map[string]repetition{}}
 }
 
 // Acts records that the process has done something that may lead to more.
@@ -87,42 +87,42 @@ func (t *Tracker) Acknowledges(now time.Time) {
 
 // A Request is a publish or a statement that waits for its answer.
 type Request struct {
-	step.Step
-	// IsStep reports whether it belongs to the work of a program, IsRoutine whether the program makes it anyway, and IsOfStart whether it does so as it starts.
-	IsStep, IsRoutine, IsOfStart bool
-	event                        int
+	op.Operation
+	// IsWork reports whether it belongs to the work of a program, IsBackground whether the program makes it anyway, and IsOfStart whether it does so as it starts.
+	IsWork, IsBackground, IsOfStart bool
+	event                           int
 }
 
 // PollName returns the name of a routine as a step.
 func (q Request) PollName() string { return "poll " + q.Name }
 
 // Sends is told of each publish, and of each statement and request by HTTP of a program.
-func (t *Tracker) Sends(s step.Step, now time.Time) Request {
-	q := Request{Step: s, event: t.Events}
-	q.IsBesideTx = false // that may be the transaction of a relay
-	if l := t.watch.Learner; l != nil && !s.IsControl() {
-		l.sees(t, s, now)
+func (t *Tracker) Sends(o op.Operation, now time.Time) Request {
+	q := Request{Operation: o, event: t.Events}
+	q.IsOutsideTx = false // that may be the transaction of a relay
+	if l := t.watch.Learner; l != nil && !o.IsTxControl() {
+		l.sees(t, o, now)
 	}
-	switch role, last := t.watch.shapes[s.Shape].role, t.transactions[s.Session].lastStep; {
-	case s.Kind == step.Publish:
-		q.IsStep = true
-	case s.IsControl():
-		q.Name, q.IsStep = s.Name+" after "+last, last != ""
-	case t.Work == nil, role == routine, role == atStart:
-		q.IsRoutine = role == routine
-	case role == unseen && t.watch.Learner != nil && t.Phase == Resting && s.IsStatement(): // the learner notices if it is work
-	case t.unknown[s.Shape].isFutile: // it must not keep the process from its rest
-		q.IsRoutine = true
-		t.Work.Counts[s.Name]++ // unless that is waiting for a lease
+	switch role, last := t.watch.shapes[o.Shape].role, t.transactions[o.Session].lastOperation; {
+	case o.Kind == op.Publish:
+		q.IsWork = true
+	case o.IsTxControl():
+		q.Name, q.IsWork = o.Name+" after "+last, last != ""
+	case t.Work == nil, role == background, role == atStart:
+		q.IsBackground = role == background
+	case role == unseen && t.watch.Learner != nil && t.Phase == Idle && o.IsStatement(): // the learner notices if it is work
+	case t.unknown[o.Shape].isFutile: // it must not keep the process from its rest
+		q.IsBackground = true
+		t.Work.Counts[o.Name]++ // unless that is waiting for a lease
 	default: // after a restart, the message can come before Start has returned
-		q.IsStep = t.Phase != Starting || role == inWork
+		q.IsWork = t.Phase != Starting || role == inWork
 	}
-	if q.IsOfStart = !q.IsStep && !q.IsRoutine; q.IsStep {
+	if q.IsOfStart = !q.IsWork && !q.IsBackground; q.IsWork {
 		t.busy++
-	} else if !s.IsControl() {
-		current := t.roundOf(s.Shape)
+	} else if !o.IsTxControl() {
+		current := t.roundOf(o.Shape)
 		current.count++
-		t.rounds[s.Shape] = current
+		t.rounds[o.Shape] = current
 	}
 	return q
 }
@@ -134,49 +134,49 @@ func (t *Tracker) roundOf(shape string) round {
 	return round{event: t.Events}
 }
 
-// Answered is told the answer to any request. It reports whether that is a poll which has found work.
-func (t *Tracker) Answered(q Request, a step.Answer, now time.Time) (hasFoundWork bool) {
-	if l := t.watch.Learner; l != nil && (q.IsStatement() || q.IsHTTP()) && !q.IsControl() && !a.HasFailed {
-		l.seesAnswer(t, q.Step, a, now)
+// Receives is told the answer to any request. It reports whether that is a poll which has found work.
+func (t *Tracker) Receives(q Request, response op.Response, now time.Time) (hasFoundWork bool) {
+	if l := t.watch.Learner; l != nil && (q.IsStatement() || q.IsHTTP()) && !q.IsTxControl() && !response.HasFailed {
+		l.seesResponse(t, q.Operation, response, now)
 	}
-	if t.watch.Learner == nil && (q.IsStatement() || q.Kind == step.Fetch) && !q.IsControl() && t.watch.shapes[q.Shape].role == unseen {
-		t.followUnknown(q, a, now)
+	if t.watch.Learner == nil && (q.IsStatement() || q.Kind == op.HTTPRead) && !q.IsTxControl() && t.watch.shapes[q.Shape].role == unseen {
+		t.followUnknown(q, response, now)
 	}
 	tx := t.transactions[q.Session]
 	switch u := t.watch.shapes[q.Shape]; {
-	case q.IsStep:
+	case q.IsWork:
 		t.busy--
 		t.Acts(now)
-		tx.lastStep = q.Name
-	case a.HasFailed, !q.IsRoutine:
-	case q.event == t.Events && (a.Rows == 0 || u.isRelay() && !u.showsWork(a)):
+		tx.lastOperation = q.Name
+	case response.HasFailed, !q.IsBackground:
+	case q.event == t.Events && (response.Rows == 0 || u.isRelay() && !u.showsWork(response)):
 		current := t.roundOf(q.Shape)
 		current.empty++
 		t.rounds[q.Shape] = current
-	case u.mayFindWork() && u.showsWork(a) && t.Work != nil:
+	case u.mayFindWork() && u.showsWork(response) && t.Work != nil:
 		tx.hasClaim, hasFoundWork = true, true
 		if t.Work.Counts[q.PollName()] == 0 {
-			t.Work.Add(step.Step{Kind: step.Poll, Server: q.Server, Name: q.PollName(), Text: q.Text, Shape: q.Shape})
+			t.Work.Add(op.Operation{Kind: op.Poll, Server: q.Server, Name: q.PollName(), Text: q.Text, Shape: q.Shape})
 		}
 	}
-	if t.transactions[q.Session] = tx; !a.IsInTx {
+	if t.transactions[q.Session] = tx; !response.IsInTx {
 		delete(t.transactions, q.Session)
 	}
 	return hasFoundWork
 }
 
-func (t *Tracker) followUnknown(q Request, a step.Answer, now time.Time) {
+func (t *Tracker) followUnknown(q Request, response op.Response, now time.Time) {
 	last := t.unknown[q.Shape]
-	hasNoEffect := !a.HasFailed && (a.Rows == 0 || q.Kind != step.Write && !q.CommitsItself)
-	isFutile := hasNoEffect && !last.at.IsZero() && a == last.answer && (last.isFutile || now.Sub(last.at) > ShortPeriod)
-	if t.unknown[q.Shape] = (repetition{a, now, isFutile}); last.isFutile && !isFutile { // it has found work
+	hasNoEffect := !response.HasFailed && (response.Rows == 0 || q.Kind != op.Write && !q.Autocommits)
+	isFutile := hasNoEffect && !last.at.IsZero() && response == last.response && (last.isFutile || now.Sub(last.at) > ShortPeriod)
+	if t.unknown[q.Shape] = (repetition{response, now, isFutile}); last.isFutile && !isFutile { // it has found work
 		t.Acts(now)
 	}
 }
 
-// MissesAnswer records that the process may wait for an answer for the given time, with its message in its hands.
-func (t *Tracker) MissesAnswer(lateness time.Duration, now time.Time) {
-	t.watch.Lateness, t.expired = lateness, now.Add(lateness)
+// MissesResponse records that the process may wait for an answer for the given time, with its message in its hands.
+func (t *Tracker) MissesResponse(lateness time.Duration, now time.Time) {
+	t.watch.ResponseDelay, t.expired = lateness, now.Add(lateness)
 }
 
 // IsBusy reports whether a step is under way.
@@ -215,7 +215,7 @@ func (t *Tracker) AwaitedPoll(isBlocked bool, now time.Time) string {
 		}
 	}
 	for _, u := range w.shapes { // it is not yet known whether this is a poll
-		if w.Learner != nil && u.role == routine && u.count == 1 && now.Sub(u.last) < 2*ShortPeriod {
+		if w.Learner != nil && u.role == background && u.count == 1 && now.Sub(u.last) < 2*ShortPeriod {
 			return "repeat " + u.name
 		}
 	}
@@ -229,7 +229,7 @@ func (t *Tracker) AwaitedPoll(isBlocked bool, now time.Time) string {
 // in the result. But if no result is known, or a fault waits for the relay, the first poll does not count.
 func (t *Tracker) isThrough(shape string) bool {
 	r, spare := t.roundOf(shape), 0
-	if isAwaited := t.watch.Mode == Undisturbed || t.watch.Fault.Awaits(t.Work); isAwaited && !t.Work.HasPolled() {
+	if isAwaited := t.watch.Mode == FaultFree || t.watch.Fault.Awaits(t.Work); isAwaited && !t.Work.HasPolled() {
 		spare = 1
 	}
 	return r.empty > spare || r.count > spare+1
@@ -238,15 +238,15 @@ func (t *Tracker) isThrough(shape string) bool {
 // Quiet returns how long a program must have been silent to be at rest.
 func (t *Tracker) Quiet() time.Duration {
 	switch w := t.watch; {
-	case w.Fault.Awaits(t.Work) && w.Fault.Step != "" && !w.HoldsRelay: // a run that ends before its fault shows nothing
+	case w.Fault.Awaits(t.Work) && w.Fault.Operation != "" && !w.HoldsRelay: // a run that ends before its fault shows nothing
 		return w.Patience()
-	case w.IsUnacknowledged && w.Mode != Usual: // silence is the only sign that it is done
+	case w.IsUnacknowledged && w.Mode != Replay: // silence is the only sign that it is done
 		return w.Timeout/10 + 2*w.lag
 	case w.lag > 0: // it is known to work on from memory
 		return 2*w.lag + Reaction
-	case w.Mode == Undisturbed: // it may turn out to work on
+	case w.Mode == FaultFree: // it may turn out to work on
 		return Reaction
-	case w.Fault.Kind != nil && !w.Fault.IsHit(): // a program may leave out a step if its messages come faster than they did undisturbed
+	case w.Fault.Kind != nil && !w.Fault.IsReached(): // a program may leave out a step if its messages come faster than they did undisturbed
 		return Reaction
 	case w.IsUnacknowledged: // the run goes on to wait for the usual result
 		return Reaction
@@ -254,28 +254,28 @@ func (t *Tracker) Quiet() time.Duration {
 	return 0
 }
 
-// Rests reports whether the process has done nothing since the given event, and for the given time. It then records the rest.
-func (t *Tracker) Rests(event int, quiet time.Duration, now time.Time) bool {
+// BecomesIdle reports whether the process has done nothing since the given event, and for the given time. It then records the rest.
+func (t *Tracker) BecomesIdle(event int, quiet time.Duration, now time.Time) bool {
 	if t.Events != event || t.IsBusy() || now.Sub(t.Last) < quiet {
 		return false
 	}
 	if l := t.watch.Learner; l != nil {
-		l.seesRest(t)
+		l.seesIdle(t)
 	}
 	return true
 }
 
 // Hurry says how to cut short what a process may wait for after a fault, while it has not acknowledged a message:
 // by letting the broker's timeout expire, or by letting stored times age.
-func (t *Tracker) Hurry(now time.Time) (expire, age bool) {
+func (t *Tracker) Hurry(now time.Time) (expire, shift bool) {
 	const silence, repeats = time.Second, 4
 	w, f := t.watch, t.watch.Fault
-	if f.IsHit() && now.Sub(t.Last) > silence && now.Sub(t.expired) > silence {
+	if f.IsReached() && now.Sub(t.Last) > silence && now.Sub(t.expired) > silence {
 		expire, t.expired = true, now
 	}
 	// It may be trying again until the lease or the lock of an earlier delivery has ended.
-	if f.IsInjected() && w.aged != t.Work && t.Work.Counts.Max() >= f.Refusals.Max()+repeats && now.Sub(w.Progress) > 2*silence {
-		age, w.aged = true, t.Work
+	if f.IsInjected() && w.shifted != t.Work && t.Work.Counts.Max() >= f.Failures.Max()+repeats && now.Sub(w.Progress) > 2*silence {
+		shift, w.shifted = true, t.Work
 	}
-	return expire, age
+	return expire, shift
 }

@@ -19,7 +19,7 @@ import (
 	"time"
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/fault"
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
 const (
@@ -35,14 +35,14 @@ const (
 type Mode int
 
 const (
-	Disturbed   Mode = iota
-	Usual            // it does what the undisturbed run has done
-	Undisturbed      // others are compared with it, so it has no result to wait for
+	WithFault Mode = iota
+	Replay         // it does what the undisturbed run has done
+	FaultFree      // others are compared with it, so it has no result to wait for
 )
 
 // A Watch is what one run knows about the timing of its processes.
 type Watch struct {
-	*Habits
+	*Profile
 	// Learner is set if the run adds to the habits. Otherwise it only reads them.
 	Learner *Learner
 	Fault   *fault.State
@@ -55,17 +55,19 @@ type Watch struct {
 	// IsStranded reports whether a relay has met the fault, and has left a row unfinished.
 	IsStranded bool
 
-	// Lateness is that of an answer which a proxy holds back.
-	Lateness time.Duration
+	// ResponseDelay is that of an answer which a proxy holds back.
+	ResponseDelay time.Duration
 	// HoldsRelay is set while the polls of a relay are held back, so that its rows pile up.
 	HoldsRelay bool
 
-	// aged is the last work for which [Tracker.Hurry] has asked for time to pass.
-	aged *step.Work
+	// shifted is the last work for which [Tracker.Hurry] has asked for time to pass.
+	shifted *op.Work
 }
 
 // Slack returns how much longer than usual the program may be silent: its loops are slow, it backs off, or it waits for an answer.
-func (w *Watch) Slack() time.Duration { return 2*w.period() + 2*w.lag + 3*w.Fault.Backoff + w.Lateness }
+func (w *Watch) Slack() time.Duration {
+	return 2*w.period() + 2*w.lag + 3*w.Fault.Backoff + w.ResponseDelay
+}
 
 // Patience returns the time after which silence confirms a wrong result.
 func (w *Watch) Patience() time.Duration {
@@ -77,15 +79,15 @@ func (w *Watch) Patience() time.Duration {
 
 // HangTime returns how long s is held back, mostly before a crash. What does not wait for it has its chance
 // meanwhile: an early acknowledgement, a periodic commit, or the mark of a relay that has not waited for its publish.
-func (w *Watch) HangTime(s step.Step) time.Duration {
+func (w *Watch) HangTime(o op.Operation) time.Duration {
 	switch {
 	case w.Fault.Kind == fault.Delay: // the message that overtakes it must be stored
 		return Reaction
 	case w.Fault.Kind == fault.Slow, w.Fault.Kind == fault.Shutdown: // a program may take up its next message, or its signal, only in a loop
 		return ShortPeriod
-	case s.Kind == step.Ack: // nothing is left that could come too early
+	case o.Kind == op.Ack: // nothing is left that could come too early
 		return 0
-	case s.Kind == step.Publish: // a program may also give up waiting, and take that for a success
+	case o.Kind == op.Publish: // a program may also give up waiting, and take that for a success
 		return max(w.Timeout/4, w.AckDelay*3/2)
 	}
 	return w.AckDelay*3/2 + Reaction

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/plan"
-	"github.com/deliverylint/deliverylint/deliverytest/internal/result"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
 // This file groups the failed runs of a test by their causes.
@@ -17,7 +17,7 @@ import (
 
 // A symptom is a harm with the runs that show it. family names the checks that count as related.
 type symptom struct {
-	harm
+	wrongResult
 	family string
 	runs   []*failure
 	checks []string
@@ -30,7 +30,7 @@ type cause []*symptom
 func (j *Judge) checkOf(f *failure, name string) string {
 	for _, check := range f.Also {
 		if slices.ContainsFunc(j.failed, func(other *failure) bool {
-			return other.Check == check && slices.ContainsFunc(other.harms, func(h harm) bool { return h.name == name })
+			return other.Check == check && slices.ContainsFunc(other.wrongResults, func(h wrongResult) bool { return h.name == name })
 		}) {
 			return check
 		}
@@ -39,15 +39,15 @@ func (j *Judge) checkOf(f *failure, name string) string {
 }
 
 // familyOf returns the same name for the checks under which one bug does the same harm.
-func (j *Judge) familyOf(f *failure, h harm) string {
-	isShownBy := func(class []string, h harm) bool {
+func (j *Judge) familyOf(f *failure, h wrongResult) string {
+	isShownBy := func(class []string, h wrongResult) bool {
 		return slices.ContainsFunc(j.failed, func(f *failure) bool {
-			return slices.Contains(class, f.Check) && slices.ContainsFunc(f.harms, func(other harm) bool { return other.name == h.name })
+			return slices.Contains(class, f.Check) && slices.ContainsFunc(f.wrongResults, func(other wrongResult) bool { return other.name == h.name })
 		})
 	}
 	// The loser of a race does its work again, and so shows what a redelivery does. Any other harm of a race is a bug of its own.
-	check, hasOwnHarm := j.checkOf(f, h.name), slices.ContainsFunc(f.harms, func(h harm) bool { return !isShownBy(checksOf[anyFault], h) })
-	isOfAgain := h.Kind == result.Extra || h.Kind == result.Copy || isShownBy([]string{plan.DuplicateCheck}, h) || check != plan.RaceCheck && !hasOwnHarm
+	check, hasOwnHarm := j.checkOf(f, h.name), slices.ContainsFunc(f.wrongResults, func(h wrongResult) bool { return !isShownBy(checksOf[anyFault], h) })
+	isOfAgain := h.Kind == state.Extra || h.Kind == state.Duplicate || isShownBy([]string{plan.DuplicateCheck}, h) || check != plan.RaceCheck && !hasOwnHarm
 	switch isRace := strings.HasSuffix(check, plan.RaceCheck); {
 	case h.isLastUse, h.name == earlyAck:
 		return ""
@@ -61,7 +61,7 @@ func (j *Judge) familyOf(f *failure, h harm) string {
 type nature struct{ isCopy, isLastUse, isDoubt, isOfAgain bool }
 
 func (s *symptom) nature() nature {
-	return nature{s.Kind == result.Copy, s.isLastUse, s.isDoubt(), slices.Contains(s.checks, plan.DuplicateCheck)}
+	return nature{s.Kind == state.Duplicate, s.isLastUse, s.isDoubt(), slices.Contains(s.checks, plan.DuplicateCheck)}
 }
 
 // class returns the narrowest names for the checks that show s.
@@ -86,7 +86,7 @@ func (j *Judge) shareCause(a, b *symptom) bool {
 	}
 	// Whether half a request shows as an extra row or as a missing one depends on its step.
 	isHalf := func(s *symptom) bool {
-		return slices.ContainsFunc(s.runs, func(f *failure) bool { return len(f.Want) > 1 && j.Question == plan.Requests })
+		return slices.ContainsFunc(s.runs, func(f *failure) bool { return len(f.Want) > 1 && j.Method == plan.Requests })
 	}
 	inBoth := slices.ContainsFunc(a.runs, func(f *failure) bool { return slices.Contains(b.runs, f) })
 	return a.nature() == b.nature() && (inBoth || a.family == b.family && (isSwallowed(a) && isSwallowed(b) || isHalf(a) && isHalf(b)))
@@ -96,11 +96,11 @@ func (j *Judge) shareCause(a, b *symptom) bool {
 func (j *Judge) Causes() (reports []string) {
 	var symptoms []*symptom
 	for _, f := range j.failed {
-		for _, h := range f.harms {
+		for _, h := range f.wrongResults {
 			family := j.familyOf(f, h)
 			i := slices.IndexFunc(symptoms, func(s *symptom) bool { return s.name == h.name && s.family == family })
 			if i < 0 {
-				i, symptoms = len(symptoms), append(symptoms, &symptom{harm: h, family: family})
+				i, symptoms = len(symptoms), append(symptoms, &symptom{wrongResult: h, family: family})
 			}
 			symptoms[i].runs, symptoms[i].checks = addNew(symptoms[i].runs, f), addNew(symptoms[i].checks, j.checkOf(f, h.name))
 		}
@@ -124,25 +124,25 @@ func (j *Judge) Causes() (reports []string) {
 // report tells the story of the first run that shows most of c.
 func (j *Judge) report(c cause) string {
 	var shown *failure
-	var harms []harm
+	var wrongResults []wrongResult
 	runs := 0
 	for _, f := range j.failed {
-		own := slices.DeleteFunc(slices.Clone(f.harms), func(h harm) bool {
+		own := slices.DeleteFunc(slices.Clone(f.wrongResults), func(h wrongResult) bool {
 			return !slices.ContainsFunc(c, func(s *symptom) bool { return s.name == h.name && slices.Contains(s.runs, f) })
 		})
-		isRepetition := !slices.ContainsFunc(own, func(h harm) bool { return j.checkOf(f, h.name) == f.Check })
-		if runs += min(1, len(own)); len(own) > len(harms) && (!isRepetition || shown == nil) {
-			shown, harms = f, own
+		isRepetition := !slices.ContainsFunc(own, func(h wrongResult) bool { return j.checkOf(f, h.name) == f.Check })
+		if runs += min(1, len(own)); len(own) > len(wrongResults) && (!isRepetition || shown == nil) {
+			shown, wrongResults = f, own
 		}
 	}
-	lines := []string{describe(shown.Trial, harms, 10)}
-	if len(shown.Want) > 1 && j.Question == plan.Requests && shown.Err == nil && harms[0].Kind != result.Copy {
+	lines := []string{describe(shown.Scenario, wrongResults, 10)}
+	if len(shown.Want) > 1 && j.Method == plan.Requests && shown.Err == nil && wrongResults[0].Kind != state.Duplicate {
 		lines = append(lines, "The request has neither all of its effects nor none.")
 	}
 	if shown.IsStranded {
 		lines = append(lines, "The relay has left a row unfinished. If a slower loop frees it, raise Timeout.")
 	}
-	lines = append(lines, "What happened (each letter is a process):", strings.TrimSuffix(shown.Story.Located(j.Locate), "\n"))
+	lines = append(lines, "What happened (each letter is a process):", strings.TrimSuffix(shown.Trace.Located(j.Locate), "\n"))
 	if runs > 1 {
 		lines = append(lines, fmt.Sprintf("This cause fails %d runs.", runs))
 	}
@@ -153,19 +153,19 @@ func (j *Judge) report(c cause) string {
 // advice says how a test can tolerate c.
 func (c cause) advice() (lines []string) {
 	var classes, ignorable []string
-	harms, hasExtra := map[string][]string{}, false
+	wrongResults, hasExtra := map[string][]string{}, false
 	for _, s := range c {
 		switch name := fmt.Sprintf("%q", s.Pattern()); {
 		case s.name == string(TimedOut): // to accept that would hide whatever the run would have shown
 			continue
-		case s.isLastUse, s.IsHeader(), result.IsAttempts(s.Source, s.Field):
+		case s.isLastUse, s.IsHeader(), state.IsAttempts(s.Source, s.Field):
 			ignorable = addNew(ignorable, name)
 		}
-		classes, harms[s.class()] = addNew(classes, s.class()), append(harms[s.class()], s.name)
-		hasExtra = hasExtra || s.Kind == result.Extra && s.runs[0].Fault.Kind != nil && !slices.Concat(s.runs[0].Want...).Writes(s.Source, "")
+		classes, wrongResults[s.class()] = addNew(classes, s.class()), append(wrongResults[s.class()], s.name)
+		hasExtra = hasExtra || s.Kind == state.Extra && s.runs[0].Fault.Kind != nil && !slices.Concat(s.runs[0].Want...).Writes(s.Source, "")
 	}
 	for i, class := range classes {
-		classes[i] += ": " + strings.Join(harms[class], ", ")
+		classes[i] += ": " + strings.Join(wrongResults[class], ", ")
 	}
 	switch what := strings.Join(classes, "; "); {
 	case what == "":

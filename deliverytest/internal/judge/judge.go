@@ -17,7 +17,7 @@ const Placeholder = "REASON"
 
 // A Judge gives the verdicts of one test.
 type Judge struct {
-	Question plan.Question
+	Method   plan.Method
 	Accepted []Acceptance
 	// AcksEarly reports whether the program acknowledges before its work.
 	AcksEarly bool
@@ -25,22 +25,22 @@ type Judge struct {
 	Locate func(text string) string
 
 	// needed holds the acceptances that a trial has used, and excused what [Allowance] has let pass.
-	needed, excused []string
+	needed, tolerated []string
 	// faultless holds the names of the trials that have lacked their step.
 	faultless []string
 	failed    []*failure
-	hidden    []hiddenHarm
+	hidden    []hiddenResult
 }
 
-// A hiddenHarm is one that a check has shown in a run which an acceptance names as a whole.
-type hiddenHarm struct{ what, check, harm string }
+// A hiddenResult is one that a check has shown in a run which an acceptance names as a whole.
+type hiddenResult struct{ what, check, wrongResult string }
 
 // A failure is a run with harms that nothing accepts. pattern is the value of -run that repeats it.
 type failure struct {
-	*plan.Trial
+	*plan.Scenario
 	*Outcome
-	harms   []harm
-	pattern string
+	wrongResults []wrongResult
+	pattern      string
 }
 
 // A Verdict is what the subtest of a trial prints.
@@ -54,11 +54,11 @@ type Verdict struct {
 }
 
 // Decide returns the verdict on a trial. pattern is the value of -run that repeats it.
-func (j *Judge) Decide(t *plan.Trial, o *Outcome, pattern string) (v Verdict) {
+func (j *Judge) Decide(t *plan.Scenario, o *Outcome, pattern string) (v Verdict) {
 	if o.Err != nil && o.problem() == Misuse {
-		return Verdict{IsMisuse: true, Failure: fmt.Sprintf("cannot tell what happens if %s: %v.\nWhat happened:\n%s", t.When, o.Err, o.Story.Located(j.Locate))}
+		return Verdict{IsMisuse: true, Failure: fmt.Sprintf("cannot tell what happens if %s: %v.\nWhat happened:\n%s", t.When, o.Err, o.Trace.Located(j.Locate))}
 	}
-	if j.excused = addNew(j.excused, o.Excuses...); o.LacksStep {
+	if j.tolerated = addNew(j.tolerated, o.Tolerated...); o.LacksOperation {
 		j.faultless = append(j.faultless, t.Name())
 	}
 	use := func(covers func(what string) bool) (Acceptance, bool) {
@@ -70,10 +70,10 @@ func (j *Judge) Decide(t *plan.Trial, o *Outcome, pattern string) (v Verdict) {
 		j.needed, v.Accepted = addNew(j.needed, a.What), addNew(v.Accepted, fmt.Sprintf("accepted %s: %s", a.What, a.Reason))
 		return a, true
 	}
-	left := slices.DeleteFunc(j.harmsOf(t, o), func(h harm) bool {
+	left := slices.DeleteFunc(j.wrongResultsOf(t, o), func(h wrongResult) bool {
 		_, ok := use(func(what string) bool {
 			return covers(what, t.Check, h) || slices.ContainsFunc(t.Also, func(check string) bool {
-				return covers(what, check, h) || slices.Contains(j.hidden, hiddenHarm{what, check, h.name})
+				return covers(what, check, h) || slices.Contains(j.hidden, hiddenResult{what, check, h.name})
 			})
 		})
 		return ok
@@ -83,7 +83,7 @@ func (j *Judge) Decide(t *plan.Trial, o *Outcome, pattern string) (v Verdict) {
 	}
 	if a, ok := use(func(what string) bool { return coversRun(what, t, o) }); ok {
 		for _, h := range left {
-			j.hidden = addNew(j.hidden, hiddenHarm{a.What, t.Check, h.name})
+			j.hidden = addNew(j.hidden, hiddenResult{a.What, t.Check, h.name})
 		}
 		return v
 	}
@@ -93,24 +93,24 @@ func (j *Judge) Decide(t *plan.Trial, o *Outcome, pattern string) (v Verdict) {
 }
 
 // describe returns a sentence about the harms of a trial, with a line for each up to a limit.
-func describe(t *plan.Trial, harms []harm, limit int) string {
-	text := "if " + t.When + ", " + harms[0].text
-	if harms[0].isDoubt() {
-		text = "cannot tell what happens if " + t.When + ": " + harms[0].text
+func describe(t *plan.Scenario, wrongResults []wrongResult, limit int) string {
+	text := "if " + t.When + ", " + wrongResults[0].text
+	if wrongResults[0].isDoubt() {
+		text = "cannot tell what happens if " + t.When + ": " + wrongResults[0].text
 	}
-	for _, h := range harms[1:min(limit, len(harms))] {
+	for _, h := range wrongResults[1:min(limit, len(wrongResults))] {
 		text += "\nand " + h.text
 	}
-	if len(harms) > limit {
-		text += fmt.Sprintf("\nand %d more", len(harms)-limit)
+	if len(wrongResults) > limit {
+		text += fmt.Sprintf("\nand %d more", len(wrongResults)-limit)
 	}
 	return text
 }
 
 // Notes returns lines about the differences that needed no acceptance, and about the runs that have met no fault.
 func (j *Judge) Notes() (notes []string) {
-	if len(j.excused) > 0 {
-		notes = append(notes, "excused "+strings.Join(j.excused, "; "))
+	if len(j.tolerated) > 0 {
+		notes = append(notes, "excused "+strings.Join(j.tolerated, "; "))
 	}
 	if len(j.faultless) > 0 {
 		notes = append(notes, "the service does not make the step of these runs in their situation, so only that is tried: "+strings.Join(j.faultless, "; "))
@@ -122,7 +122,7 @@ func (j *Judge) Notes() (notes []string) {
 func (j *Judge) Unneeded() (errs []error) {
 	for _, a := range j.Accepted {
 		if !slices.Contains(j.needed, a.What) {
-			errs = append(errs, fmt.Errorf("no run of %s needs Accept(%q) at %s; remove it", j.Question, a.What, a.At))
+			errs = append(errs, fmt.Errorf("no run of %s needs Accept(%q) at %s; remove it", j.Method, a.What, a.At))
 		}
 	}
 	return errs

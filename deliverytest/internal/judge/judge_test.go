@@ -10,29 +10,29 @@ import (
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/fault"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/plan"
-	"github.com/deliverylint/deliverylint/deliverytest/internal/result"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
 // A run is a trial with its outcome.
 type run struct {
-	*plan.Trial
+	*plan.Scenario
 	*Outcome
 }
 
 // at returns a run that has the named differences. One that ends with a sign is a number that is too high or too low.
 func at(check string, kind *fault.Kind, step string, differences ...string) run {
-	r := run{&plan.Trial{Check: check, When: "WHEN", Fault: fault.Fault{Kind: kind, Step: step}}, new(Outcome)}
+	r := run{&plan.Scenario{Check: check, When: "WHEN", Fault: fault.Fault{Kind: kind, Operation: step}}, new(Outcome)}
 	for _, name := range differences {
-		d := result.Difference{Name: name, Text: name}
+		d := state.Difference{Name: name, Text: name}
 		switch {
 		case strings.HasPrefix(name, "copies of "):
-			d.Kind = result.Copy
+			d.Kind = state.Duplicate
 		case strings.HasPrefix(name, "extra "):
-			d.Kind = result.Extra
+			d.Kind = state.Extra
 		case strings.HasSuffix(name, "+"):
-			d.Name, d.Is, d.Should = name[:len(name)-1], "2", "1"
+			d.Name, d.Got, d.Want = name[:len(name)-1], "2", "1"
 		case strings.HasSuffix(name, "-"):
-			d.Name, d.Is, d.Should = name[:len(name)-1], "0", "1"
+			d.Name, d.Got, d.Want = name[:len(name)-1], "0", "1"
 		}
 		r.Differences = append(r.Differences, d)
 	}
@@ -54,7 +54,7 @@ func (r run) with(kind ProblemKind) run { r.Err = &Problem{kind, "PROBLEM"}; ret
 func (r run) swallowed() run            { r.IsSwallowed = true; return r }
 
 func accepting(names ...string) *Judge {
-	j := &Judge{Question: plan.Messages}
+	j := &Judge{Method: plan.Messages}
 	for _, name := range names {
 		j.Accepted = append(j.Accepted, Acceptance{name, "why", "a_test.go:1"})
 	}
@@ -64,7 +64,7 @@ func accepting(names ...string) *Judge {
 // decide returns the number of runs that fail.
 func decide(j *Judge, runs []run) (failures int) {
 	for _, r := range runs {
-		if j.Decide(r.Trial, r.Outcome, "PATTERN").Failure != "" {
+		if j.Decide(r.Scenario, r.Outcome, "PATTERN").Failure != "" {
 			failures++
 		}
 	}
@@ -74,7 +74,7 @@ func decide(j *Judge, runs []run) (failures int) {
 // Users store these names. The runs must also pass with what is suggested.
 func TestCauses(t *testing.T) {
 	suggestion := regexp.MustCompile(`\.Accept\("(.*?)", "REASON"\)`)
-	half := func(r run) run { r.Want = make([]result.Result, 2); return r }
+	half := func(r run) run { r.Want = make([]state.Snapshot, 2); return r }
 	for _, test := range []struct {
 		runs      []run
 		acksEarly bool
@@ -101,7 +101,7 @@ func TestCauses(t *testing.T) {
 		{runs: []run{duplicate().with(Exited)}, want: []string{"duplicate: exit"}},
 		{runs: []run{crash("COMMIT").with(Unreached)}, want: []string{"crash: unreached step"}},
 	} {
-		j := &Judge{Question: plan.Requests, AcksEarly: test.acksEarly}
+		j := &Judge{Method: plan.Requests, AcksEarly: test.acksEarly}
 		decide(j, test.runs)
 		var got []string
 		for _, m := range suggestion.FindAllStringSubmatch(strings.Join(j.Causes(), "\n"), -1) {
@@ -120,7 +120,7 @@ func TestCauses(t *testing.T) {
 func TestAdvice(t *testing.T) {
 	changed := func(source, field, is, should string) run {
 		r := crash("COMMIT")
-		r.Differences = []result.Difference{{Source: source, Field: field, Is: is, Should: should, Name: source + "." + field}}
+		r.Differences = []state.Difference{{Source: source, Field: field, Got: is, Want: should, Name: source + "." + field}}
 		return r
 	}
 	for _, test := range []struct {
@@ -172,7 +172,7 @@ func TestAcceptances(t *testing.T) {
 		{"ignored errors", fails("COMMIT", "missing a").swallowed(), true},
 		{"crash: timeout", crash("COMMIT").with(TimedOut), true},
 	} {
-		if v := accepting(test.accepted).Decide(test.run.Trial, test.run.Outcome, ""); (v.Failure == "") != test.passes {
+		if v := accepting(test.accepted).Decide(test.run.Scenario, test.run.Outcome, ""); (v.Failure == "") != test.passes {
 			t.Errorf("%s with %q accepted: got %+v", test.run.Label(), test.accepted, v)
 		}
 	}
@@ -180,7 +180,7 @@ func TestAcceptances(t *testing.T) {
 
 func TestUnneeded(t *testing.T) {
 	j, r := accepting("crash at COMMIT"), crash("COMMIT")
-	v := j.Decide(r.Trial, r.Outcome, "")
+	v := j.Decide(r.Scenario, r.Outcome, "")
 	if got, want := fmt.Sprint(j.Unneeded()), `[no run of Messages needs Accept("crash at COMMIT") at a_test.go:1; remove it]`; got != want || v.Failure != "" {
 		t.Errorf("got %+v and %s, want %s", v, got, want)
 	}
@@ -189,15 +189,15 @@ func TestUnneeded(t *testing.T) {
 func TestOtherErrorIsMisuse(t *testing.T) {
 	r := duplicate()
 	r.Err = errors.New("no disk")
-	if v := accepting().Decide(r.Trial, r.Outcome, ""); !v.IsMisuse || !strings.HasPrefix(v.Failure, "cannot tell what happens if WHEN: no disk") {
+	if v := accepting().Decide(r.Scenario, r.Outcome, ""); !v.IsMisuse || !strings.HasPrefix(v.Failure, "cannot tell what happens if WHEN: no disk") {
 		t.Errorf("got %+v", v)
 	}
 }
 
 func TestReport(t *testing.T) {
-	j, r := &Judge{Question: plan.Requests, Locate: func(string) string { return "a.go:7" }}, crash("COMMIT", "extra a", "missing b")
-	r.Want, r.IsStranded, r.Excuses = make([]result.Result, 2), true, []string{"copies of t"}
-	r.Story.Step("A", "COMMIT", "CRASHES")
+	j, r := &Judge{Method: plan.Requests, Locate: func(string) string { return "a.go:7" }}, crash("COMMIT", "extra a", "missing b")
+	r.Want, r.IsStranded, r.Tolerated = make([]state.Snapshot, 2), true, []string{"copies of t"}
+	r.Trace.Operation("A", "COMMIT", "CRASHES")
 	decide(j, []run{crash("BEGIN", "extra a"), r})
 	const want = `if WHEN, extra a
 and missing b
@@ -213,7 +213,7 @@ If what is extra is a dead letter or a log, list it in DeadLetters or Ignore.`
 		t.Errorf("got %q, and\n%s", j.Notes(), strings.Join(got, "\n"))
 	}
 	r = duplicate(strings.Split("abcde", "")...)
-	if got := j.Decide(r.Trial, r.Outcome, "").Failure; got != "if WHEN, a\nand b\nand c\nand 2 more" {
+	if got := j.Decide(r.Scenario, r.Outcome, "").Failure; got != "if WHEN, a\nand b\nand c\nand 2 more" {
 		t.Errorf("got\n%s", got)
 	}
 }

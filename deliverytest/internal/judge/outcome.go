@@ -1,21 +1,21 @@
 package judge
 
-import "github.com/deliverylint/deliverylint/deliverytest/internal/result"
+import "github.com/deliverylint/deliverylint/deliverytest/internal/state"
 
 // An Outcome is what has come of a trial.
 type Outcome struct {
 	// Want holds the results that would be right, and Differences what keeps the run's from being the nearest of them.
-	Want        []result.Result
-	Differences []result.Difference
-	// Excuses names the differences that do not count, each with its reason.
-	Excuses []string
+	Want        []state.Snapshot
+	Differences []state.Difference
+	// Tolerated names the differences that do not count, each with its reason.
+	Tolerated []string
 	// Err is set if the run has no result. It is mostly a [Problem].
 	Err   error
-	Story Story
+	Trace Trace
 	// IsSwallowed reports whether the service has acknowledged after an error, and IsStranded whether a relay has left a row unfinished.
 	IsSwallowed, IsStranded bool
-	// LacksStep reports whether the service has not made the step of an optional fault.
-	LacksStep bool
+	// LacksOperation reports whether the service has not made the step of an optional fault.
+	LacksOperation bool
 }
 
 // A Problem ends a run before it has a result.

@@ -5,51 +5,51 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
 // work returns one with the given steps, whose kinds follow from their names. A write outside BEGIN and COMMIT commits itself.
-func work(isRelay bool, names ...string) *step.Work {
-	w, isInTx := step.NewWork(0, isRelay), false
+func work(isRelay bool, names ...string) *op.Work {
+	w, isInTx := op.NewWork(0, isRelay), false
 	for _, name := range names {
-		s := step.Step{Kind: step.Query, Server: "the database", Name: name, Text: name, Shape: name}
+		o := op.Operation{Kind: op.Query, Server: "the database", Name: name, Text: name, Shape: name}
 		switch verb, topic, _ := strings.Cut(name, " "); verb {
 		case "BEGIN":
-			s.Kind, isInTx = step.Begin, true
+			o.Kind, isInTx = op.Begin, true
 		case "COMMIT":
-			s.Kind, isInTx = step.Commit, false
+			o.Kind, isInTx = op.Commit, false
 		case "INSERT", "UPDATE":
-			s.Kind, s.CommitsItself = step.Write, !isInTx
+			o.Kind, o.Autocommits = op.Write, !isInTx
 		case "SETNX", "DEL":
-			s.Kind, s.CommitsItself, s.IsAtomic, s.Lock, s.Unlocks = step.Write, true, true, topic, verb == "DEL"
+			o.Kind, o.Autocommits, o.IsAtomic, o.Lock, o.Unlocks = op.Write, true, true, topic, verb == "DEL"
 		case "SET":
-			s.Kind, s.CommitsItself, s.IsAtomic = step.Write, true, true
+			o.Kind, o.Autocommits, o.IsAtomic = op.Write, true, true
 		case "poll":
-			s.Kind = step.Poll
-		case step.Acknowledgement:
-			s.Kind = step.Ack
+			o.Kind = op.Poll
+		case op.Acknowledgement:
+			o.Kind = op.Ack
 		case "publish":
-			s = step.Publishing(step.Message{Topic: topic}, map[string]step.Risk{"unconfirmed": step.Unconfirmed, "transient": step.Transient}[topic])
-			s.Server, w.Unrouted[topic] = "the broker", topic == "foreign"
+			o = op.Publishing(op.Message{Topic: topic}, map[string]op.Risk{"unconfirmed": op.Unconfirmed, "transient": op.Transient}[topic])
+			o.Server, w.Unrouted[topic] = "the broker", topic == "foreign"
 		}
-		w.Add(s)
+		w.Add(o)
 	}
 	return w
 }
 
 // function returns the reference of a function that makes the same steps for each of n messages.
-func function(n int, handler []string, relay ...string) *Reference {
-	ref := new(Reference)
+func function(n int, handler []string, relay ...string) *FaultFreeRun {
+	ref := new(FaultFreeRun)
 	for range n {
 		r := work(true, relay...).Routed(len(relay))
-		ref.Works = append(ref.Works, Work{Handler: work(false, handler...).Routed(len(handler)), Relay: r, FirstRound: r, Acks: []string{step.Acknowledgement}})
+		ref.Works = append(ref.Works, Work{Handler: work(false, handler...).Routed(len(handler)), Relay: r, FirstRound: r, Acks: []string{op.Acknowledgement}})
 	}
 	return ref
 }
 
 // program is like function. Each message comes as the given delivery, or as a request if that is nil.
-func program(n int, d *step.Delivery, names ...string) *Reference {
-	ref := &Reference{IsProgram: true}
+func program(n int, d *op.Delivery, names ...string) *FaultFreeRun {
+	ref := &FaultFreeRun{IsProgram: true}
 	for range n {
 		w := work(false, names...)
 		w.Delivery = d
@@ -60,15 +60,15 @@ func program(n int, d *step.Delivery, names ...string) *Reference {
 
 // Users store these names, in Accept and in -run. Together they have each check.
 func TestTrials(t *testing.T) {
-	const ack = step.Acknowledgement
+	const ack = op.Acknowledgement
 	fixedPort := program(1, nil, "UPDATE a", ack)
 	fixedPort.FixedPort = 8080
-	fallback, windows := function(1, []string{"publish t"}), program(2, &step.Delivery{}, "SELECT a", ack)
+	fallback, windows := function(1, []string{"publish t"}), program(2, &op.Delivery{}, "SELECT a", ack)
 	fallback.HasRelay, windows.HasBroker, windows.LacksSignals = true, true, true
 	for _, test := range []struct {
 		name     string
-		question Question
-		ref      *Reference
+		question Method
+		ref      *FaultFreeRun
 		// want lists the trials, each without "message " at its start.
 		want, note string
 	}{
@@ -108,7 +108,7 @@ func TestTrials(t *testing.T) {
 			messages 1 and 2/expired lock at SELECT b; messages 2 and 1/expired lock at SELECT b`},
 		{name: "orders", question: AnyOrder, ref: function(3, nil), want: `
 			messages 2 1/order; messages 1 3 2/order; messages 3 1 2/order; messages 2 3 1/order; messages 3 2 1/order`},
-		{name: "a program has each fault once, and one key stays in order", question: Messages, ref: program(2, &step.Delivery{Log: "t", Key: "k", Body: "{}"}, "SELECT a", "UPDATE a", ack), want: `
+		{name: "a program has each fault once, and one key stays in order", question: Messages, ref: program(2, &op.Delivery{Log: "t", Key: "k", Body: "{}"}, "SELECT a", "UPDATE a", ack), want: `
 			1/duplicate; 1/late duplicate; 1/duplicate race at UPDATE a; 1/duplicate race within UPDATE a; 2/duplicate
 			1/crash at SELECT a; 1/failure at SELECT a; 1/outage at SELECT a; 1/crash at UPDATE a; 1/failure at UPDATE a
 			1/crash at acknowledgement; 1/overtaking at SELECT a; 1/late answer at UPDATE a; 2/restart at SELECT a
@@ -119,10 +119,10 @@ func TestTrials(t *testing.T) {
 			request 1/crash at acknowledgement of t; request 1/overtaking at publish t; request 1/two relays at publish t; request 1/late answer at publish t
 			relay's backlog/failure at publish t; relay's backlog/failure at publish t (2); relay's backlog/shutdown at publish t`,
 			note: "request 2 is handled just as request 1 is, which gets the faults for both"},
-		{name: "an early acknowledgement", question: Messages, ref: program(1, &step.Delivery{}, ack, "UPDATE a"), want: `
+		{name: "an early acknowledgement", question: Messages, ref: program(1, &op.Delivery{}, ack, "UPDATE a"), want: `
 			1/crash at UPDATE a; 1/failure at UPDATE a; 1/outage at UPDATE a; 1/crash at acknowledgement; 1/duplicate; 1/late answer at UPDATE a`,
 			note: `the program acknowledges before its work or not at all, so that nothing shows when a replica is done. These races are left out: "duplicate race"`},
-		{name: "no acknowledgement", question: Messages, ref: program(2, &step.Delivery{}, "SELECT a"), want: `
+		{name: "no acknowledgement", question: Messages, ref: program(2, &op.Delivery{}, "SELECT a"), want: `
 			1/crash at SELECT a; 1/failure at SELECT a; 1/outage at SELECT a; 1/duplicate; 1/late duplicate; 2/duplicate; 2/restart at SELECT a`,
 			note: "message 2 is handled just as message 1 is, which gets the faults for both; " +
 				"no backlog, shutdown or cut connection is tried, since those need an acknowledgement after the work"},
@@ -141,11 +141,11 @@ func TestTrials(t *testing.T) {
 			note: `the program has the fixed port 8080, so that one process runs at a time. To avoid that, take its address from Process.Addr before Run. These races are left out: "duplicate race"`},
 	} {
 		var got, want []string
-		trials, notes := Trials(test.question, test.ref)
+		scenarios, notes := Scenarios(test.question, test.ref)
 		note := strings.Join(notes, "; ")
-		for _, trial := range trials {
-			if got = append(got, strings.TrimPrefix(trial.Name(), "message ")); strings.Contains(trial.When, "%!") {
-				t.Errorf("%s: %s has the clause %q", test.name, trial.Name(), trial.When)
+		for _, scenario := range scenarios {
+			if got = append(got, strings.TrimPrefix(scenario.Name(), "message ")); strings.Contains(scenario.When, "%!") {
+				t.Errorf("%s: %s has the clause %q", test.name, scenario.Name(), scenario.When)
 			}
 		}
 		for _, name := range strings.FieldsFunc(test.want, func(c rune) bool { return c == ';' || c == '\n' }) {
@@ -159,23 +159,23 @@ func TestTrials(t *testing.T) {
 
 func TestSecondHandler(t *testing.T) {
 	for name, change := range map[string]func(*Work){
-		"another topic":     func(w *Work) { w.Delivery = &step.Delivery{Topic: "debits"} },
+		"another topic":     func(w *Work) { w.Delivery = &op.Delivery{Topic: "debits"} },
 		"another statement": func(w *Work) { w.Handler[0].Shape += " WHERE b" },
-		"no transaction":    func(w *Work) { w.Handler[0].CommitsItself = true },
+		"no transaction":    func(w *Work) { w.Handler[0].Autocommits = true },
 	} {
-		ref := program(2, &step.Delivery{Topic: "credits"}, "SELECT a", step.Acknowledgement)
+		ref := program(2, &op.Delivery{Topic: "credits"}, "SELECT a", op.Acknowledgement)
 		change(&ref.Works[1])
-		trials, notes := Trials(Messages, ref)
-		if notes != nil || !slices.ContainsFunc(trials, func(t *Trial) bool { return t.Name() == "message 2/crash at SELECT a" && t.KeepsOrder() }) {
+		scenarios, notes := Scenarios(Messages, ref)
+		if notes != nil || !slices.ContainsFunc(scenarios, func(t *Scenario) bool { return t.Name() == "message 2/crash at SELECT a" && t.KeepsOrder() }) {
 			t.Errorf("with %s, the second message gets no crash; the notes are %q", name, notes)
 		}
 	}
 }
 
 func TestOutages(t *testing.T) {
-	outage := func(ref *Reference) *Trial {
-		trials, _ := Trials(Requests, ref)
-		return trials[slices.IndexFunc(trials, func(t *Trial) bool { return t.Check == "outage" })]
+	outage := func(ref *FaultFreeRun) *Scenario {
+		scenarios, _ := Scenarios(Requests, ref)
+		return scenarios[slices.IndexFunc(scenarios, func(t *Scenario) bool { return t.Check == "outage" })]
 	}
 	if got := outage(function(1, []string{"SELECT a"})); got.IsLong || got.Shorter.Label() != "failure at SELECT a" || got.When != "the database refuses each step from SELECT a on" {
 		t.Errorf("for a function, got %+v", got)
@@ -186,15 +186,15 @@ func TestOutages(t *testing.T) {
 }
 
 func TestDivide(t *testing.T) {
-	const ack = step.Acknowledgement
+	const ack = op.Acknowledgement
 	ref := program(1, nil, "INSERT outbox", ack, "poll SELECT outbox", "publish t", "UPDATE outbox", ack, "publish t", "UPDATE outbox", ack)
-	join := func(steps []step.Step) (names string) {
-		for _, s := range steps {
-			names += s.Name + ", "
+	join := func(operations []op.Operation) (names string) {
+		for _, o := range operations {
+			names += o.Name + ", "
 		}
 		return names
 	}
-	handlers, relays := ref.Steps()
+	handlers, relays := ref.Operations()
 	got := join(handlers) + "then " + join(relays) + "with " + strings.Join(ref.Works[0].Acks, ", ")
 	if want := "INSERT outbox, then poll SELECT outbox, publish t, UPDATE outbox, publish t (2), with acknowledgement, acknowledgement (2)"; got != want || ref.AcksEarly {
 		t.Errorf("got %s, and AcksEarly %v; want %s", got, ref.AcksEarly, want)

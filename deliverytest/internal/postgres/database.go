@@ -9,7 +9,7 @@ import (
 	"github.com/lib/pq"
 )
 
-// A database is one that the test has created. It is a [step.Store].
+// A database is one that the test has created. It is a [op.Store].
 type database struct {
 	server *server
 	name   string
@@ -80,8 +80,8 @@ func (d *database) spreadSequences() error {
 	return err
 }
 
-// Vary advances each sequence within its range.
-func (d *database) Vary() error {
+// OffsetSequences advances each sequence within its range.
+func (d *database) OffsetSequences() error {
 	_, err := d.db.Exec(`SELECT setval(seqrelid, last + 500) FROM (` + sequences + `) s WHERE last <= seqmax - 1000`)
 	return err
 }

@@ -10,13 +10,13 @@ import (
 
 	"github.com/lib/pq/scram"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
 // This file lets the database of a run stand in for one that a program has in its source or its configuration.
 // The proxy then takes TLS, and logs in for a client that asks for another database, whatever its password.
 
-var _ step.StandIn = (*proxy)(nil)
+var _ op.StandIn = (*proxy)(nil)
 
 func (x *proxy) StandIn() { x.isStandIn.Store(true) }
 

@@ -8,21 +8,21 @@ import (
 	"slices"
 	"sync/atomic"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
 // A proxy connects the clients of one process to one database and no other.
 type proxy struct {
 	*database
-	gate      step.Gate
+	gate      op.Gate
 	isStandIn atomic.Bool
 }
 
-func (d *database) Connect(gate step.Gate, _ *net.TCPAddr) step.Client {
+func (d *database) Connect(gate op.Gate, _ *net.TCPAddr) op.Client {
 	return &proxy{database: d, gate: gate}
 }
 
-func urlOf(client step.Client, addr string) string {
+func urlOf(client op.Client, addr string) string {
 	u := url.URL{Scheme: "postgres", Host: addr, RawQuery: "sslmode=disable"}
 	if x, ok := client.(*proxy); ok {
 		u.User, u.Path = x.server.url.User, "/"+x.name
@@ -56,7 +56,7 @@ func (d *database) has(is func(*session) bool) bool {
 	return false
 }
 
-var _ step.Diagnoser = (*database)(nil)
+var _ op.Diagnoser = (*database)(nil)
 
 func (d *database) WhyStuck() string {
 	if d.has(func(s *session) bool { return !s.hasSpoken.Load() }) {

@@ -4,8 +4,8 @@ import (
 	"errors"
 	"testing"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step/steptest"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op/optest"
 )
 
 func TestProxy(t *testing.T) {
@@ -13,8 +13,8 @@ func TestProxy(t *testing.T) {
 		t.Skip("it needs a server")
 	}
 	product := New()
-	err := steptest.TestProxy(&product.Product, steptest.Probe{
-		Write: func(c step.Client, addr string) error {
+	err := optest.TestProxy(&product.Backend, optest.Probe{
+		Write: func(c op.Client, addr string) error {
 			db, err := connect(urlOf(c, addr))
 			if err != nil {
 				return err
@@ -26,7 +26,7 @@ func TestProxy(t *testing.T) {
 			_, err = db.Exec("INSERT INTO t VALUES ($1)", 1)
 			return err
 		},
-		Count: func(c step.Client, _ string) (int, error) {
+		Count: func(c op.Client, _ string) (int, error) {
 			rows, err := c.(*proxy).Rows()
 			return len(rows["t"]), err
 		},

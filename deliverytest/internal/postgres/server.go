@@ -20,7 +20,7 @@ import (
 
 	"github.com/lib/pq"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
 // Variable names the environment variable that holds the URL of a server.
@@ -34,9 +34,9 @@ const howToStart = `Install PostgreSQL, or start it with
 and set ` + Variable + `=postgres://postgres:test@127.0.0.1:5433/postgres`
 
 // New returns what gives the runs of one test their databases. It looks for PostgreSQL only when the first is needed.
-func New() *step.Database {
-	p := &step.Database{Product: step.Product{Port: 5432}, URL: urlOf, Connect: connect}
-	step.OnServer(p, open, func(s *server) (step.Server, error) { return s.create("") }, (*server).close)
+func New() *op.Database {
+	p := &op.Database{Backend: op.Backend{Port: 5432}, URL: urlOf, Connect: connect}
+	op.OnServer(p, open, func(s *server) (op.Server, error) { return s.create("") }, (*server).close)
 	if s, err := parse(os.Getenv(Variable)); err == nil {
 		p.Password, _ = s.url.User.Password()
 	}

@@ -17,7 +17,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
 // This file carries one connection through the proxy.
@@ -53,9 +53,9 @@ type session struct {
 type exchange struct {
 	// hidden lists the types of the messages in its answer that the client does not get.
 	hidden string
-	after  step.After
+	after  op.After
 	// verdict gets the result of after.
-	verdict chan step.Verdict
+	verdict chan op.Verdict
 }
 
 // The codes that a client may send in place of the protocol's version.
@@ -76,7 +76,7 @@ func (s *session) serve() {
 		return
 	}
 	defer s.server.Close()
-	last := step.Answer{HasFailed: true}
+	last := op.Response{HasFailed: true}
 	answers := bufio.NewReader(s.server)
 	if _, err = s.server.Write(startup); err == nil && isOwn {
 		if err = s.logIn(answers); err != nil {
@@ -129,7 +129,7 @@ func (s *session) readStartup(from *bufio.Reader) (startup []byte, isOwn bool, e
 			return startup, false, nil
 		case code == sslRequest && s.proxy.isStandIn.Load():
 			s.client.Write([]byte{'S'})
-			s.client = step.EndTLS(s.client)
+			s.client = op.EndTLS(s.client)
 			from.Reset(s.client)
 			continue
 		case code == sslRequest, code == gssRequest:
@@ -239,29 +239,29 @@ func (s *session) send(request []byte, sql string) error {
 	isAlone := len(s.pending) == 0 && !s.isInTx.Load()
 	s.mu.Unlock()
 	statement, known := parseStatement(sql, code), s.proxy.routinesAfter(sql)
-	statement.Session, statement.CommitsItself = s, isAlone && known.canHold(sql)
-	statement.IsBesideTx = isAlone && s.proxy.has(func(other *session) bool { return other.proxy == s.proxy && other.isInTx.Load() })
+	statement.Session, statement.Autocommits = s, isAlone && known.canHold(sql)
+	statement.IsOutsideTx = isAlone && s.proxy.has(func(other *session) bool { return other.proxy == s.proxy && other.isInTx.Load() })
 	verdict, after := s.proxy.gate.Before(statement)
 	switch {
-	case verdict == step.Cut:
+	case verdict == op.Cut:
 		return net.ErrClosed
-	case verdict == step.Down:
-		if after(step.Answer{HasFailed: true}); !isAlone {
+	case verdict == op.Down:
+		if after(op.Response{HasFailed: true}); !isAlone {
 			s.socket.Close()
 		}
 		s.proxy.has(func(other *session) bool {
 			if other == s || other.proxy == s.proxy && other.holdsState.Load() {
-				step.Reset(other.socket)
+				op.Reset(other.socket)
 			}
 			return false
 		})
 		return net.ErrClosed
-	case verdict == step.Hold:
+	case verdict == op.Hold:
 		return s.hold(request, after)
-	case verdict == step.Fail && statement.Kind == step.Commit: // a commit that fails ends its transaction
-		request = raise("ROLLBACK; ", step.InjectedFailure)
-	case verdict == step.Fail:
-		request = raise("", step.InjectedFailure)
+	case verdict == op.Fail && statement.Kind == op.Commit: // a commit that fails ends its transaction
+		request = raise("ROLLBACK; ", op.InjectedFailure)
+	case verdict == op.Fail:
+		request = raise("", op.InjectedFailure)
 	}
 	return s.write(request, after, "")
 }
@@ -270,22 +270,22 @@ func (s *session) send(request []byte, sql string) error {
 var lasting = regexp.MustCompile(`(?i)^\s*LISTEN\b|\bpg_(?:try_)?advisory_lock`)
 
 // housekeeping tells the gate of a request that is no statement.
-func (s *session) housekeeping() step.After {
-	_, after := s.proxy.gate.Before(step.Step{Kind: step.Housekeeping, Session: s})
+func (s *session) housekeeping() op.After {
+	_, after := s.proxy.gate.Before(op.Operation{Kind: op.Housekeeping, Session: s})
 	return after
 }
 
 // hold runs a request in a transaction, and commits that when after has returned. The client
 // gets one ReadyForQuery at the end, and before that any error of the commit.
-func (s *session) hold(request []byte, after step.After) error {
-	s.expect(step.Unchanged, "12C3Z")
+func (s *session) hold(request []byte, after op.After) error {
+	s.expect(op.Unchanged, "12C3Z")
 	x := s.expect(after, "Z")
 	if _, err := s.server.Write(append(command("BEGIN"), request...)); err != nil {
 		return err
 	}
 	select {
 	case verdict := <-x.verdict:
-		if verdict != step.Cut {
+		if verdict != op.Cut {
 			return s.write(command("COMMIT"), s.housekeeping(), "12C3")
 		}
 	case <-s.answersEnded:
@@ -303,15 +303,15 @@ func command(sql string) []byte {
 }
 
 // expect adds a request to those that are pending.
-func (s *session) expect(after step.After, hidden string) *exchange {
+func (s *session) expect(after op.After, hidden string) *exchange {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	x := &exchange{hidden, after, make(chan step.Verdict, 1)}
+	x := &exchange{hidden, after, make(chan op.Verdict, 1)}
 	s.pending = append(s.pending, x)
 	return x
 }
 
-func (s *session) write(request []byte, after step.After, hidden string) error {
+func (s *session) write(request []byte, after op.After, hidden string) error {
 	s.expect(after, hidden)
 	_, err := s.server.Write(request)
 	return err
@@ -320,7 +320,7 @@ func (s *session) write(request []byte, after step.After, hidden string) error {
 // carryAnswers reads until the server closes the connection, even if the client has gone. It returns the remark on any last error.
 func (s *session) carryAnswers(from *bufio.Reader) string {
 	to := bufio.NewWriter(s.client)
-	var answer step.Answer
+	var answer op.Response
 	for isReady := false; ; {
 		m, err := readMessage(from)
 		if err != nil {
@@ -348,16 +348,16 @@ func (s *session) carryAnswers(from *bufio.Reader) string {
 			switch text, _, _ = strings.Cut(text, "\x00"); {
 			case !isReady: // the service would take this for a fault of the test
 				s.proxy.gate.Refuse("PostgreSQL refuses a connection: " + text)
-			case text != step.InjectedFailure:
+			case text != op.InjectedFailure:
 				answer.Remark = "PostgreSQL answers: " + text
 			}
 		case 'Z': // ReadyForQuery
 			s.isInTx.Store(m[5] != 'I')
 			isReady, answer.IsInTx = true, m[5] != 'I' && !isHidden
-			if s.answered(answer) != step.Pass {
-				step.Reset(s.socket)
+			if s.answered(answer) != op.Pass {
+				op.Reset(s.socket)
 			}
-			answer = step.Answer{}
+			answer = op.Response{}
 		}
 		if !isHidden {
 			to.Write(m)
@@ -369,11 +369,11 @@ func (s *session) carryAnswers(from *bufio.Reader) string {
 }
 
 // answered tells the gate that the oldest request is over, if there is one, and returns the verdict on its answer.
-func (s *session) answered(answer step.Answer) step.Verdict {
+func (s *session) answered(answer op.Response) op.Verdict {
 	s.mu.Lock()
 	if len(s.pending) == 0 {
 		s.mu.Unlock()
-		return step.Pass
+		return op.Pass
 	}
 	x := s.pending[0]
 	s.pending = s.pending[1:]

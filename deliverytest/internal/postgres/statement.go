@@ -4,8 +4,8 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/statement"
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
 )
 
 var (
@@ -19,10 +19,10 @@ var (
 )
 
 // parseStatement describes sql, for which [codeOf] has returned code.
-func parseStatement(sql, code string) step.Step {
-	s := statement.Describe(statement.OneLine(comment.ReplaceAllString(sql, " ")), code)
-	s.IsSchemaWork = s.IsSchemaWork || schemaWork.MatchString(s.Shape)
-	return s
+func parseStatement(sql, code string) op.Operation {
+	o := statement.Describe(statement.OneLine(comment.ReplaceAllString(sql, " ")), code)
+	o.IsMigration = o.IsMigration || schemaWork.MatchString(o.Shape)
+	return o
 }
 
 // changesOtherData returns the verb of a statement in code that reaches beyond the data and the settings of a database, or "".

@@ -11,7 +11,7 @@ import (
 
 	"github.com/lib/pq"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
 // This file gives each run a copy of a frozen database.
@@ -116,7 +116,7 @@ func readLastValues(db querier) (map[int64]sql.NullInt64, error) {
 	})
 }
 
-func (d *database) Copy() (_ step.Store, err error) {
+func (d *database) Copy() (_ op.Store, err error) {
 	t := d.frozen
 	c := t.takeRefilled()
 	if c == nil {

@@ -5,7 +5,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
 var (
@@ -30,25 +30,25 @@ var (
 //
 // text is the request on one line, without its comments. code also lacks its strings, and quotes names as the standard does.
 // A dialect adds the schema work that only it has.
-func Describe(text, code string) step.Step {
-	s := step.Step{Kind: step.Query, Text: text, Shape: values.ReplaceAllString(code, "")}
+func Describe(text, code string) op.Operation {
+	o := op.Operation{Kind: op.Query, Text: text, Shape: values.ReplaceAllString(code, "")}
 	verb, _, _ := strings.Cut(strings.TrimLeft(code, "( "), " ")
-	s.Name = strings.ToUpper(strings.TrimRight(verb, ";"))
+	o.Name = strings.ToUpper(strings.TrimRight(verb, ";"))
 	if m := table.FindStringSubmatch(otherFrom.ReplaceAllString(code, "")); m != nil {
-		s.Name += " " + strings.ReplaceAll(m[1], `"`, "")
+		o.Name += " " + strings.ReplaceAll(m[1], `"`, "")
 	}
 	switch {
-	case s.Name == "BEGIN", s.Name == "START":
-		s.Kind = step.Begin
-	case commit.MatchString(s.Text):
-		s.Kind = step.Commit
-	case rollback.MatchString(s.Text):
-		s.Kind = step.Rollback
-	case write.MatchString(s.Shape):
-		s.Kind = step.Write
+	case o.Name == "BEGIN", o.Name == "START":
+		o.Kind = op.Begin
+	case commit.MatchString(o.Text):
+		o.Kind = op.Commit
+	case rollback.MatchString(o.Text):
+		o.Kind = op.Rollback
+	case write.MatchString(o.Shape):
+		o.Kind = op.Write
 	}
-	s.IsSchemaWork = schemaWork.MatchString(s.Shape) || history.MatchString(s.Name)
-	return s
+	o.IsMigration = schemaWork.MatchString(o.Shape) || history.MatchString(o.Name)
+	return o
 }
 
 // OneLine returns s with single spaces between its words.

@@ -16,8 +16,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/result"
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
 // This file describes a request as a step.
@@ -37,14 +37,14 @@ var (
 // A host describes the requests to one.
 type host struct {
 	name string
-	// isWord is that of [step.Host].
+	// isWord is that of [op.Host].
 	isWord func(string) bool
 }
 
 // describe returns the step for a request, and its idempotency key, if it has one.
 //
 // Its name has "ID" for each part of the path that is no word. Those parts, the query and the body are its message.
-func (h host) describe(r *http.Request, body []byte) (s step.Step, key string) {
+func (h host) describe(r *http.Request, body []byte) (o op.Operation, key string) {
 	d := description{host: h, fields: map[string]string{}}
 	for name, values := range r.Header {
 		d.inspectOuter(name, values[0])
@@ -77,16 +77,16 @@ func (h host) describe(r *http.Request, body []byte) (s step.Step, key string) {
 	}
 	d.walk("", string(body))
 
-	s = step.Step{Kind: step.Send, Name: r.Method + " " + h.name + strings.TrimSuffix(strings.Join(parts, "/"), "/"), Secrets: d.secrets, Volatile: d.volatile}
-	s.Text, s.Shape, s.Message = s.Name, s.Name, step.Message{Topic: s.Name, Headers: d.fields, Body: body}
+	o = op.Operation{Kind: op.HTTPWrite, Name: r.Method + " " + h.name + strings.TrimSuffix(strings.Join(parts, "/"), "/"), Secrets: d.secrets, Volatile: d.volatile}
+	o.Text, o.Shape, o.Message = o.Name, o.Name, op.Message{Topic: o.Name, Headers: d.fields, Body: body}
 	switch {
 	case slices.Contains([]string{"GET", "HEAD", "OPTIONS", "QUERY"}, r.Method), d.isForToken:
-		s.Kind = step.Fetch
+		o.Kind = op.HTTPRead
 	case r.Method == "PUT", r.Method == "DELETE":
-		s.Message.Key = h.name + r.URL.EscapedPath() + "?" + query.Encode()
+		o.Message.Key = h.name + r.URL.EscapedPath() + "?" + query.Encode()
 	}
 	slices.Sort(d.keys)
-	return s, strings.Join(slices.Compact(d.keys), " ")
+	return o, strings.Join(slices.Compact(d.keys), " ")
 }
 
 // A description holds what has been found in a request.
@@ -110,11 +110,11 @@ func (d *description) inspectOuter(name, value string) {
 // inspect notes a value that is named like a secret. An amount of tokens is none.
 func (d *description) inspect(name, value string) {
 	isVolatile := volatileName.MatchString(name)
-	if value == "" || keyName.MatchString(name) || !result.SecretName.MatchString(name) || isVolatile && number.MatchString(value) {
+	if value == "" || keyName.MatchString(name) || !state.SecretName.MatchString(name) || isVolatile && number.MatchString(value) {
 		return
 	}
 	value = value[strings.LastIndex(value, " ")+1:] // without a scheme such as Bearer
-	if d.secrets = append(d.secrets, value); isVolatile || len(value) < result.ShortestSecret && !number.MatchString(value) {
+	if d.secrets = append(d.secrets, value); isVolatile || len(value) < state.ShortestSecret && !number.MatchString(value) {
 		d.volatile = append(d.volatile, value)
 	}
 }
@@ -135,7 +135,7 @@ func (d *description) walk(name string, value any) {
 			d.walk(name, document)
 		} else {
 			d.inspect(name, value)
-			result.EachSetting(value, d.inspect)
+			state.EachSetting(value, d.inspect)
 		}
 	case []any:
 		for _, element := range value {
@@ -143,7 +143,7 @@ func (d *description) walk(name string, value any) {
 		}
 	case map[string]any:
 		for field, element := range value {
-			if result.SecretName.MatchString(name) && !volatileName.MatchString(name) {
+			if state.SecretName.MatchString(name) && !volatileName.MatchString(name) {
 				field = name
 			}
 			d.walk(field, element)

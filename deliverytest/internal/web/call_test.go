@@ -9,9 +9,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/result"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/source"
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
 // TestDescribe shows each request as it is compared, and after that what may be secret in it.
@@ -45,20 +45,20 @@ func TestDescribe(t *testing.T) {
 			t.Fatal(err)
 		}
 		body, _ := io.ReadAll(r.Body)
-		s, key := host{"h", isWord}.describe(r, body)
-		request := result.Request{Name: s.Name, Row: result.RequestRow(s.Message.Headers, s.Message.Body), Volatile: s.Volatile}
-		entries := result.Calls([]result.Request{request}, []string{"o-1 for ann@shop.test"}, map[string][]string{"orders": {`{"id":"` + id + `","error":"POST ?k=s3cr3t"}`}})
-		got := []string{s.Name, entries[0].Row.String()}
+		o, key := host{"h", isWord}.describe(r, body)
+		request := state.Request{Name: o.Name, Row: state.RequestRow(o.Message.Headers, o.Message.Body), Volatile: o.Volatile}
+		entries := state.Calls([]state.Request{request}, []string{"o-1 for ann@shop.test"}, map[string][]string{"orders": {`{"id":"` + id + `","error":"POST ?k=s3cr3t"}`}})
+		got := []string{o.Name, entries[0].Row.String()}
 		switch {
-		case s.Kind == step.Fetch:
-			got = []string{"reads", s.Name}
-		case s.Message.Key != "":
-			got = slices.Insert(got, 0, "replaces", s.Message.Key)
+		case o.Kind == op.HTTPRead:
+			got = []string{"reads", o.Name}
+		case o.Message.Key != "":
+			got = slices.Insert(got, 0, "replaces", o.Message.Key)
 		case key != "":
 			got = slices.Insert(got, 0, "key", key)
 		}
-		slices.Sort(s.Secrets)
-		if got := strings.TrimSuffix(strings.Join(got, " ")+"; "+strings.Join(slices.Compact(s.Secrets), " "), "; "); got != c.want {
+		slices.Sort(o.Secrets)
+		if got := strings.TrimSuffix(strings.Join(got, " ")+"; "+strings.Join(slices.Compact(o.Secrets), " "), "; "); got != c.want {
 			t.Errorf("%s:\n got %s\nwant %s", c.line, got, c.want)
 		}
 	}

@@ -18,29 +18,29 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/step"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
-// NewProduct returns the product for a host, in the form HOST or HOST:PORT. isWord is that of [step.Host].
-func NewProduct(name string, isWord func(string) bool) *step.Product {
-	return &step.Product{Name: name, IsWeb: true, Open: func() (step.Server, error) { return host{name, isWord}, nil }}
+// NewBackend returns the product for a host, in the form HOST or HOST:PORT. isWord is that of [op.Host].
+func NewBackend(name string, isWord func(string) bool) *op.Backend {
+	return &op.Backend{Name: name, IsWeb: true, Open: func() (op.Server, error) { return host{name, isWord}, nil }}
 }
 
-// Handle gives the requests of a process to h. client is the result of [step.Host.Attach] for a product of this package.
-func Handle(process step.Host, client step.Client, h http.Handler) {
+// Handle gives the requests of a process to h. client is the result of [op.Host.Attach] for a product of this package.
+func Handle(process op.Host, client op.Client, h http.Handler) {
 	c := client.(*proxy)
 	keys := process.State("keys of "+c.name, func() (any, func() (any, error)) { return new(sync.Map), nil })
 	c.provider.Store(&provider{h, keys.(*sync.Map)})
 }
 
-func (h host) Connect(gate step.Gate, _ *net.TCPAddr) step.Client { return &proxy{host: h, gate: gate} }
+func (h host) Connect(gate op.Gate, _ *net.TCPAddr) op.Client { return &proxy{host: h, gate: gate} }
 
 func (host) Close() error { return nil }
 
 // A proxy serves one process.
 type proxy struct {
 	host
-	gate     step.Gate
+	gate     op.Gate
 	provider atomic.Pointer[provider]
 }
 
@@ -69,7 +69,7 @@ func (x *proxy) Serve(ctx context.Context, conn net.Conn) {
 	const handshake = 0x16
 	from := bufio.NewReader(conn)
 	if first, _ := from.Peek(1); bytes.Equal(first, []byte{handshake}) {
-		conn = step.EndTLS(buffered{conn, from})
+		conn = op.EndTLS(buffered{conn, from})
 		from = bufio.NewReader(conn)
 	}
 	if _, err := from.Peek(1); err != nil { // it has only tried whether the port is open
@@ -103,53 +103,53 @@ func (x *proxy) Serve(ctx context.Context, conn net.Conn) {
 
 // exchange returns the answer to a request, or nil if the connection is to be cut.
 func (x *proxy) exchange(r *http.Request, body []byte) *httptest.ResponseRecorder {
-	s, key := x.describe(r, body)
-	verdict, after := x.gate.Before(s)
-	if verdict == step.Cut {
+	o, key := x.describe(r, body)
+	verdict, after := x.gate.Before(o)
+	if verdict == op.Cut {
 		return nil
-	} else if verdict != step.Pass {
-		after(step.Answer{HasFailed: true})
+	} else if verdict != op.Pass {
+		after(op.Response{HasFailed: true})
 		return refusal(verdict)
 	}
-	w, answer := x.apply(s, key, r, body)
-	if verdict = after(answer); verdict == step.Pass && s.Kind == step.Send {
-		name := "answer to " + s.Name
-		if verdict, after = x.gate.Before(step.Step{Kind: step.Reply, Name: name, Text: name, Shape: name, Message: step.Message{Topic: s.Name}}); verdict != step.Cut {
-			after(step.Answer{})
+	w, answer := x.apply(o, key, r, body)
+	if verdict = after(answer); verdict == op.Pass && o.Kind == op.HTTPWrite {
+		name := "answer to " + o.Name
+		if verdict, after = x.gate.Before(op.Operation{Kind: op.HTTPResponse, Name: name, Text: name, Shape: name, Message: op.Message{Topic: o.Name}}); verdict != op.Cut {
+			after(op.Response{})
 		}
 	}
-	if verdict != step.Pass {
+	if verdict != op.Pass {
 		return nil
 	}
 	return w
 }
 
-func refusal(verdict step.Verdict) *httptest.ResponseRecorder {
+func refusal(verdict op.Verdict) *httptest.ResponseRecorder {
 	w, status := httptest.NewRecorder(), http.StatusServiceUnavailable
-	if verdict == step.Throttle {
+	if verdict == op.Throttle {
 		status = http.StatusTooManyRequests
 		w.Header().Set("Retry-After", "1")
 	}
 	w.Header().Set("Content-Type", "application/json") // some clients try again only because they cannot read an error
 	w.WriteHeader(status)
-	fmt.Fprintf(w, `{"error": {"message": %q}, "message": %[1]q}`, step.InjectedFailure)
+	fmt.Fprintf(w, `{"error": {"message": %q}, "message": %[1]q}`, op.InjectedFailure)
 	return w
 }
 
 // apply passes a request to the handler, unless an earlier one with its key has taken effect.
-func (x *proxy) apply(s step.Step, key string, r *http.Request, body []byte) (w *httptest.ResponseRecorder, a step.Answer) {
-	p, first, fields := x.provider.Load(), new(firstUse), fmt.Sprint(s.Message)
-	if s.Kind == step.Send && key != "" {
-		stored, _ := p.keys.LoadOrStore([2]string{s.Name, key}, first)
+func (x *proxy) apply(o op.Operation, key string, r *http.Request, body []byte) (w *httptest.ResponseRecorder, response op.Response) {
+	p, first, fields := x.provider.Load(), new(firstUse), fmt.Sprint(o.Message)
+	if o.Kind == op.HTTPWrite && key != "" {
+		stored, _ := p.keys.LoadOrStore([2]string{o.Name, key}, first)
 		first = stored.(*firstUse)
 	}
 	first.Lock()
 	defer first.Unlock()
 	if first.answer != nil {
-		if a.Remark = x.name + " knows the idempotency key, and repeats its answer"; first.fields != fields {
-			a.Outcome = step.Shadowed
+		if response.Remark = x.name + " knows the idempotency key, and repeats its answer"; first.fields != fields {
+			response.Outcome = op.KeyReused
 		}
-		return first.answer, a
+		return first.answer, response
 	}
 	w = httptest.NewRecorder()
 	defer func() {
@@ -162,10 +162,10 @@ func (x *proxy) apply(s step.Step, key string, r *http.Request, body []byte) (w 
 	w.Result() // it keeps the headers, so that later calls only read
 	switch hasSucceeded := w.Code < 300 || w.Code == http.StatusFound || w.Code == http.StatusSeeOther; {
 	case !hasSucceeded:
-		a.Remark = fmt.Sprintf("%s answers with the status %d", x.name, w.Code)
-	case s.Kind == step.Send:
+		response.Remark = fmt.Sprintf("%s answers with the status %d", x.name, w.Code)
+	case o.Kind == op.HTTPWrite:
 		first.answer, first.fields = w, fields
-		a.Rows, a.Outcome = 1, step.Stored
+		response.Rows, response.Outcome = 1, op.Stored
 	}
-	return w, a
+	return w, response
 }

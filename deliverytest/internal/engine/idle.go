@@ -1,0 +1,133 @@
+package engine
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/idle"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/judge"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
+)
+
+// This file waits for a process. Package idle says what for. Time ends a wait only with a failure.
+
+// waitFor calls missing until that names nothing which p has yet to do. [run.await] limits the time.
+func (p *Process) waitFor(missing func() (string, error)) error {
+	for delay := time.Millisecond; ; delay = min(2*delay, 2*pollInterval) {
+		what, err := missing()
+		if err != nil && !p.is(idle.Ended) {
+			return p.run.giveUp(judge.Misuse, err.Error())
+		}
+		p.run.locked(func() { p.missing = what })
+		if what == "" && err == nil {
+			return nil
+		}
+		if !p.sleep(delay) {
+			return errEnded
+		}
+	}
+}
+
+// awaitIdle returns when p is at rest. quiet, which is called with run.mu held, says how long it must have been silent.
+func (p *Process) awaitIdle(quiet func() time.Duration) error {
+	r, brokers := p.run, p.linksTo(isBroker)
+	return p.waitFor(func() (poll string, err error) {
+		r.mu.Lock()
+		event, isBusy, wasSettled := p.Events, p.IsBusy() || r.turn != p, p.Acknowledged == p.Events
+		isStopping := !p.signalled.IsZero()
+		if isStopping && p.Phase != idle.Ended && time.Since(p.signalled) > r.watch.Patience() {
+			r.trace.Event(p.name, "is killed, since it has not stopped", "")
+			p.end()
+		}
+		r.mu.Unlock()
+		if isStopping {
+			return "stop", nil
+		} else if isBusy {
+			return "finish a step", nil
+		}
+		isBlocked := p.IsStandby && r.isBlocked(p)
+		r.locked(func() { poll = p.AwaitedPoll(isBlocked, time.Now()) })
+		if poll != "" && wasSettled { // this spares the broker a question
+			return poll, nil
+		}
+		for _, l := range brokers {
+			if what, err := l.consumer.Unacknowledged(); err != nil {
+				return "", fmt.Errorf("asking %s about its messages: %w", l.backend.Name, err)
+			} else if what != "" {
+				return what, p.hurry(l)
+			}
+		}
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		p.Acknowledged = event
+		if poll == "" && !p.BecomesIdle(event, quiet(), time.Now()) {
+			return "stop making steps", nil
+		}
+		return poll, nil
+	})
+}
+
+// hurry lets the time pass that p waits for after a fault, while it has not settled a message on the given brokers.
+func (p *Process) hurry(brokers ...*link) error {
+	var expire, age bool
+	p.run.locked(func() { expire, age = p.Hurry(time.Now()) })
+	if expire {
+		for _, l := range brokers {
+			l.consumer.Expire()
+		}
+	}
+	if age {
+		return p.run.shiftTimes(anHour)
+	}
+	return nil
+}
+
+// hurryCall does so for a function that has not returned, or a request that has no answer.
+func (r *run) hurryCall() error {
+	r.mu.Lock()
+	p := r.turn
+	isDue := p != nil && p.Phase == idle.Working && p.work.Delivery == nil && p.work.Counts[op.Acknowledgement] == 0 && !p.work.HasPolled()
+	r.mu.Unlock()
+	if !isDue {
+		return nil
+	}
+	return p.hurry()
+}
+
+// awaitSettling returns when a program that is ready, in a run that learns, has made the statements of its start. It reports whether p is alive.
+func (p *Process) awaitSettling() bool {
+	r, ready := p.run, time.Now()
+	r.locked(func() {
+		r.sleepWhile(p, func() bool {
+			return !r.watch.Learner.HasSettled(ready, time.Now()) && time.Since(ready) < r.watch.Timeout/4
+		})
+	})
+	return !p.is(idle.Ended)
+}
+
+// actsInTime reports whether p, which was found to be at rest, ends or makes a step within the patience of its run.
+func (p *Process) actsInTime() bool {
+	for p.sleep(pollInterval) {
+		p.run.mu.Lock()
+		hasActed, isOverdue := p.Events != p.Acknowledged, time.Since(p.Last) > p.run.watch.Patience()
+		p.run.mu.Unlock()
+		if hasActed || isOverdue {
+			return hasActed
+		}
+	}
+	return true
+}
+
+// sleepUnlocked is like [Process.sleep] for a caller that holds r.mu, which it releases meanwhile.
+func (r *run) sleepUnlocked(p *Process, d time.Duration) bool {
+	r.mu.Unlock()
+	defer r.mu.Lock()
+	return p.sleep(d)
+}
+
+// sleepWhile returns when the condition no longer holds, or p has ended. The caller holds r.mu.
+func (r *run) sleepWhile(p *Process, condition func() bool) {
+	for isAlive := true; isAlive && condition(); {
+		isAlive = r.sleepUnlocked(p, pollInterval)
+	}
+}

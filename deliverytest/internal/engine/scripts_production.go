@@ -1,0 +1,267 @@
+package engine
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/command"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/fault"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/idle"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/judge"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/plan"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
+)
+
+// This file has the plays with a backlog, with a first start, or with a broker that changes under an idle program.
+
+// queueUp lets messages wait in the broker while the program is down, as during a deployment. If isSpoiled is
+// set, the first is made unreadable. It returns their work, which the next process takes over.
+//
+// A process must have subscribed first, or the broker would not keep them. Its Sender only collects them.
+func (r *run) queueUp(messages []int, isSpoiled bool) (*work, error) {
+	p, err := r.live(nil)
+	if err != nil {
+		return nil, err
+	}
+	w := handling(0)
+	r.locked(func() { p.work, p.Work, w.isCollecting = w, w.Work, true })
+	err = r.prepare("the handler", func() error {
+		for _, i := range messages {
+			if err := p.handle(p.ctx, i); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+	if err == nil && r.fault.Kind == fault.Shutdown { // its way to stop may drop its subscription
+		r.locked(func() {
+			r.trace.Event(p.name, "gets SIGTERM while it is idle", "")
+			p.terminate()
+		})
+		closesWithin(p.ctx.Done(), r.watch.Timeout/4)
+	}
+	if err == nil {
+		err = r.stop(p)
+	}
+	if err != nil {
+		return nil, err
+	}
+	for i, d := range w.collected {
+		if i == 0 && isSpoiled {
+			d.Body = d.Malformed()
+		}
+		// What the broker has dropped with the process is missing from the result.
+		if _, err := d.Try(d.Body); err != nil {
+			return nil, r.giveUp(judge.Misuse, err.Error())
+		}
+		r.locked(func() { r.trace.Event(judge.Nobody, "this waits in the broker: "+state.Short(d.Body), "") })
+	}
+	r.locked(func() { w.isGiven, w.hasArrived, w.Delivery = true, true, &w.collected[0] })
+	return w, nil
+}
+
+func (r *run) backlog(messages []int) ([]state.Snapshot, error) {
+	want := r.faultFree.after(1)
+	w, err := r.queueUp(messages, false)
+	if err == nil {
+		_, err = r.system.perform(w)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if isDeadLetter, err := r.conclude(0, want); err != nil || !isDeadLetter {
+		return want, err
+	}
+	if err := r.deliver(nil, 0, 1); err != nil { // which one is the dead letter is not known
+		return nil, err
+	}
+	return want, r.system.settle(1, want)
+}
+
+// errEnough ends the wait for a program whose verdict is known, although it is not at rest.
+var errEnough = errors.New("the verdict is known")
+
+// differs reports whether the result so far is none of want, or cannot be read.
+func (r *run) differs(want []state.Snapshot) bool {
+	got, err := r.snapshot()
+	return err != nil || len(r.differences(want, got)) > 0
+}
+
+// poison ends once the good message has taken effect, since a program may go on trying the other.
+func (r *run) poison(messages []int) ([]state.Snapshot, error) {
+	want := r.faultFree.after(0)
+	w, err := r.queueUp(messages, true)
+	if err != nil {
+		return nil, err
+	}
+	r.locked(r.fault.Begin)
+	r.isEnough = func() bool { return !r.differs(want) }
+	if _, err = r.system.perform(w); err == nil {
+		err = r.system.settle(0, want)
+	}
+	if r.isEnough = nil; errors.Is(err, errEnough) {
+		return want, nil
+	}
+	return want, err
+}
+
+// relayBacklog holds back the relay until the handler is done with the messages.
+func (r *run) relayBacklog(messages []int) ([]state.Snapshot, error) {
+	r.locked(func() { r.watch.HoldsRelay, r.trace.IsBrief = true, true })
+	var w *work
+	var want []state.Snapshot
+	for _, i := range messages {
+		w, want = handling(i), r.faultFree.after(i)
+		refusal, err := r.system.perform(w)
+		if err != nil {
+			return nil, err
+		} else if refusal != nil { // it may have waited for the connection of the relay
+			want = append(want, r.faultFree.snapshots[i])
+			break
+		}
+	}
+	r.locked(func() { r.watch.HoldsRelay, r.trace.IsBrief = false, false })
+	if r.faultFree.IsProgram {
+		if _, err := r.system.perform(w); err != nil {
+			return nil, err
+		}
+	}
+	_, err := r.conclude(w.Message, want)
+	return want, err
+}
+
+// firstRequest gives a server its first message as soon as the port is open, on a database that only Setup has filled.
+// That has other generated values than the reference, so the play only counts what is sent.
+func (r *run) firstRequest(messages []int) ([]state.Snapshot, error) {
+	if err := r.setUp(); err != nil {
+		return nil, err
+	}
+	r.locked(func() { r.watch.Mode = idle.FaultFree })
+	refusal, err := r.system.perform(handling(messages[0]))
+	got, err := r.snapshotUnless(err)
+	want := r.faultFree.snapshots[messages[0]+1].Without(r.Ignores)
+	for err == nil && refusal == nil && len(got.Unsent(want)) > 0 && r.current.actsInTime() {
+		_, err = r.system.perform(r.current.work)
+		got, err = r.snapshotUnless(err)
+	}
+	if err == nil {
+		r.stopAll()
+		got, err = r.snapshot()
+	}
+	if refusal != nil { // it may refuse until it is ready
+		return []state.Snapshot{got}, err
+	}
+	return []state.Snapshot{slices.Concat(got, got.Unsent(want))}, err
+}
+
+// awaitRequest holds back a statement of the start for a moment. If the port is open by then, it waits until a request is answered.
+// The caller holds r.mu.
+func (g *program) awaitRequest(p *Process, o op.Operation) {
+	const moment, longest = 100 * time.Millisecond, 3 * idle.ShortPeriod // the request may need the statement
+	port, began := p.portFor[p.ports[0]], time.Now()
+	defer func() { g.heldAtStart += time.Since(began) }()
+	if g.heldAtStart > longest || !g.sleepUnlocked(p, moment) || !command.IsOpen(port) {
+		return
+	}
+	g.trace.Operation(p.name, o.Text, g.fault.Kind.Remark)
+	g.sleepWhile(p, func() bool {
+		return (p.work == nil || p.work.Counts[op.Acknowledgement] == 0) && g.heldAtStart+time.Since(began) < longest
+	})
+	p.Advances(time.Now())
+}
+
+// reconnect cuts the connections of an idle program to its brokers.
+//
+// A publish that meets the broken connection has the harm of a failure. A program that does not even try to connect again has one of its own.
+func (r *run) reconnect(messages []int) ([]state.Snapshot, error) {
+	var severed []*link
+	var overdue time.Time
+	// away returns a broker that the process has lost, and has not dialled since.
+	away := func() string {
+		for _, l := range severed {
+			if l.Usage().Refused == 0 && !r.current.is(idle.Ended) && slices.Contains(r.current.linksTo(isBroker), l) {
+				return l.backend.Name
+			}
+		}
+		return ""
+	}
+	// A relay that keeps failing on its old connection seems to make progress.
+	r.isEnough = func() bool {
+		return away() != "" && time.Now().After(overdue) && r.differs(r.faultFree.after(messages[0]))
+	}
+	want, err := r.afterChange(messages[0], func(l *link) (lost string, err error) {
+		if c, ok := l.Client.(op.Restarter); ok {
+			lost, err = c.Restart(l.own)
+		}
+		if l.Interrupt(l.own) > 0 {
+			severed, overdue = append(severed, l), time.Now().Add(3*r.watch.Timeout)
+		}
+		return l.backend.Name + " restarts" + lost, err
+	})
+	switch r.isEnough = nil; {
+	case errors.Is(err, errEnough):
+		want = r.faultFree.after(messages[0])
+	case err != nil, !r.differs(want):
+		return want, err
+	default: // no usual backoff is near this
+		overdue = time.Now().Add(r.watch.Timeout * 3 / 5)
+	}
+	for name := away(); name != ""; name = away() {
+		if time.Now().After(overdue) {
+			return nil, r.giveUp(judge.Stalled, "the program does not try to connect to "+name+" again")
+		}
+		time.Sleep(pollInterval)
+	}
+	return want, r.err()
+}
+
+// regroup lets the group of an idle program rebalance.
+func (r *run) regroup(messages []int) ([]state.Snapshot, error) {
+	return r.afterChange(messages[0], func(l *link) (string, error) {
+		if c, ok := l.Client.(op.Rebalancer); ok {
+			c.Rebalance()
+			return l.backend.Name + " tells the group to rebalance", nil
+		}
+		return "", nil
+	})
+}
+
+// afterChange delivers the messages before i as usual, makes a change to each broker, and then delivers i. change returns a line for the story.
+func (r *run) afterChange(i int, change func(*link) (string, error)) ([]state.Snapshot, error) {
+	if err := r.replay(0, i); err != nil {
+		return nil, err
+	}
+	r.locked(r.fault.Begin)
+	for _, l := range r.current.linksTo(isBroker) {
+		text, err := change(l)
+		if err != nil {
+			return nil, r.giveUp(judge.Misuse, fmt.Sprintf("disturbing %s: %v", l.backend.Name, err))
+		} else if text != "" {
+			r.locked(func() { r.trace.Event(judge.Nobody, text, r.fault.Kind.Remark) })
+		}
+	}
+	want := r.faultFree.after(i)
+	if r.faultFree.Works[i].Delivery != nil {
+		return want, r.deliver(want, i)
+	}
+	// A server may refuse requests until it has connected again, and its client then repeats them.
+	for deadline := time.Now().Add(2 * r.watch.Timeout); ; time.Sleep(idle.ShortPeriod) {
+		refusal, err := r.system.perform(handling(i))
+		got, err := r.snapshotUnless(err)
+		switch none := r.faultFree.snapshots[i : i+1]; {
+		case err != nil:
+			return nil, err
+		case refusal != nil && r.Method == plan.Requests && len(r.differences(none, got)) > 0:
+			want = slices.Concat(want, none)
+			fallthrough
+		case refusal == nil:
+			_, err = r.conclude(i, want)
+			return want, err
+		case time.Now().After(deadline):
+			return nil, r.giveUp(judge.Stalled, fmt.Sprintf("the program still refuses %s after %v: %v", r.Method.NameOf(i), 2*r.watch.Timeout, refusal))
+		}
+	}
+}

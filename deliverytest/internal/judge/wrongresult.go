@@ -1,0 +1,107 @@
+package judge
+
+import (
+	"errors"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/plan"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
+)
+
+// This file names what is wrong with an outcome. Users store these names in their acceptances.
+
+const (
+	// ignoredErrors names one bug that shows at each step: the handler, or its loop, acknowledges after an error.
+	ignoredErrors = "ignored errors"
+	// earlyAck names the doubt about a program that gives no sign of having handled a message.
+	earlyAck = "early acknowledgement"
+
+	// These stand for several checks.
+	anyFault, redelivery = "fault", "redelivery"
+)
+
+var checksOf = map[string][]string{
+	anyFault:   {"crash", "failure", "outage", "deadlock", "rate limit", "lost answer"},
+	redelivery: {plan.DuplicateCheck, "late duplicate", "duplicate race", "crash", "failure", "outage", "deadlock", "rate limit", "lost answer", "overtaking"},
+}
+
+// A wrongResult is one thing that is wrong with an outcome. Unless it is a problem or a doubt, it is a difference.
+type wrongResult struct {
+	name, text string
+	state.Difference
+	// isLastUse is set if it seems to be about a time that only records when a row was used. That changes the advice, and not the verdict.
+	isLastUse bool
+}
+
+func (j *Judge) wrongResultsOf(t *plan.Scenario, o *Outcome) (wrongResults []wrongResult) {
+	switch {
+	case o.Err != nil:
+		return []wrongResult{{name: string(o.problem()), text: o.Err.Error()}}
+	case len(o.Differences) == 0 && j.AcksEarly && t.Fault.Kind == nil:
+		// After a fault, the right result shows that the work is done. Otherwise it may be what a pending duplicate will spoil.
+		return []wrongResult{{name: earlyAck, text: "the program acknowledges before its work or not at all, so that nothing shows when that is done"}}
+	}
+	for _, d := range o.Differences {
+		isBeside := func(other state.Difference) bool { return other.Source == d.Source && !other.IsTime() }
+		h := wrongResult{d.Name, d.Text, d, d.IsTime() && lastUseWord.MatchString(d.Field) && !slices.ContainsFunc(o.Differences, isBeside)}
+		switch { // to accept a double credit must not hide a lost one
+		case d.Excess() > 0:
+			h.name += " too high"
+		case d.Excess() < 0:
+			h.name += " too low"
+		case d.Lateness() > 0:
+			h.name += " too late"
+		case d.Lateness() < 0:
+			h.name += " too early"
+		}
+		if !slices.ContainsFunc(wrongResults, func(other wrongResult) bool { return other.text == h.text }) {
+			wrongResults = append(wrongResults, h)
+		}
+	}
+	return wrongResults
+}
+
+// problem returns the kind of o.Err. Any other error is the test's.
+func (o *Outcome) problem() ProblemKind {
+	if p := new(Problem); errors.As(o.Err, &p) {
+		return p.Kind
+	}
+	return Misuse
+}
+
+// isDoubt reports whether h shows no harm, but leaves it open.
+func (h wrongResult) isDoubt() bool {
+	return h.name == earlyAck || h.name == string(TimedOut) || h.name == string(Unreached)
+}
+
+var lastUseWord = regexp.MustCompile(`(?i)last|seen|used|access|activ|heartbeat|touch|updated|visit|ping`)
+
+// covers reports whether an acceptance names h in a run of the given check.
+//
+// Its form is "CHECK, CHECK: HARM, HARM; CHECK: HARM". Copies and the early acknowledgement may also stand alone, for each check.
+func covers(what, check string, h wrongResult) bool {
+	if what == h.name && (h.Kind == state.Duplicate || h.name == earlyAck) {
+		return true
+	}
+	isCheck := func(name string) bool { return name == check || slices.Contains(checksOf[name], check) }
+	isHarm := func(name string) bool { return name != "" && (name == h.name || name == h.Name) }
+	return slices.ContainsFunc(append(strings.Split(what, "; "), what), func(clause string) bool {
+		checks, wrongResults, _ := strings.Cut(clause, ": ")
+		return slices.ContainsFunc(strings.Split(checks, ", "), isCheck) && slices.ContainsFunc(append(strings.Split(wrongResults, ", "), wrongResults), isHarm)
+	})
+}
+
+// coversRun reports whether an acceptance names a whole run, whatever its harms: by its step, or by a kind of bug.
+func coversRun(what string, t *plan.Scenario, o *Outcome) bool {
+	switch what {
+	case ignoredErrors:
+		return o.IsSwallowed
+	case plan.RaceCheck:
+		return t.Check == plan.RaceCheck
+	case anyFault + strings.TrimPrefix(t.Label(), t.Check):
+		return slices.Contains(checksOf[anyFault], t.Check)
+	}
+	return t.Fault.Kind != nil && what == t.Label()
+}

@@ -1,0 +1,38 @@
+package op
+
+import (
+	"regexp"
+	"slices"
+)
+
+// A Header is one of a message. Its name may occur again.
+type Header struct{ Name, Value string }
+
+// idHeaders match the names of a header with the ID of a message, the most usual first.
+var idHeaders = []*regexp.Regexp{
+	regexp.MustCompile(`(?i)^(?:x-)?(?:(?:message|event|outbox|ce)[-_.]?)?id$`),
+	regexp.MustCompile(`(?i)^(?:x-)?(?:_watermill_message_uuid|(?:nats-)?msg[-_.]?id|cloudevents[:_]id|idempotency[-_.]?key)$`),
+}
+
+// WithHeaders returns m with the given headers. Unless m has an ID, one with a usual name becomes that.
+// The values of a repeated name are joined.
+func (m Message) WithHeaders(headers []Header) Message {
+	for _, id := range idHeaders {
+		if i := slices.IndexFunc(headers, func(h Header) bool { return id.MatchString(h.Name) }); i >= 0 && m.ID == "" {
+			m.ID, headers = headers[i].Value, slices.Delete(slices.Clone(headers), i, i+1)
+		}
+	}
+	m.Headers = map[string]string{}
+	for _, h := range headers {
+		if earlier, ok := m.Headers[h.Name]; ok {
+			h.Value = earlier + ", " + h.Value
+		}
+		m.Headers[h.Name] = h.Value
+	}
+	return m
+}
+
+var forFailures = regexp.MustCompile(`(?i)(?:^|[^a-z])(?:retry|retries|dlq|dlt|dlx|dead[-_.]?letters?|dead|poison)(?:$|[^a-z])`)
+
+// IsForFailures reports whether a topic or queue is named like one that gets messages only after an error.
+func IsForFailures(name string) bool { return forFailures.MatchString(name) }

@@ -1,0 +1,133 @@
+package plan
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/fault"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
+)
+
+// This file lists the trials for what happens to a service in operation: backlogs, deployments and broken connections.
+// Each gets one run at the step where it matters most, and not one at each step.
+
+// BacklogCheck is that of several messages in the hands of one process.
+const BacklogCheck = "backlog"
+
+// production returns those trials. Most need a second message, and a sign that it has been handled.
+func (p planner) production() []*Scenario {
+	if len(p.Works) < 2 || p.AcksEarly {
+		return slices.Concat(p.wakenings(), p.firstStart())
+	}
+	return slices.Concat(p.wakenings(), p.firstStart(), p.consumerBacklogs(), p.relayBacklogs(), p.disconnections())
+}
+
+// consumerBacklogs lets the first two messages wait in the broker before a program starts.
+func (p planner) consumerBacklogs() (scenarios []*Scenario) {
+	first, second := p.Works[0], p.Works[1]
+	at := slices.IndexFunc(first.Handler, func(o op.Operation) bool { return o.Risk != op.Unconfirmed })
+	if first.Delivery == nil || second.Delivery == nil || at < 0 {
+		return nil
+	}
+	// Which of two messages a program takes up first is left to chance, and any that fails may come again with the other.
+	also := []string{DuplicateCheck, "duplicate race", RaceCheck, "overtaking", fault.Crash.Name}
+	add := func(check string, kind *fault.Kind, when string, messages ...int) {
+		scenarios = append(scenarios, &Scenario{
+			Check: check, Also: also, Subject: BacklogCheck, When: fmt.Sprintf(when, first.Handler[at].Name),
+			Script: Backlog, Messages: messages, Swap: 1, Fault: fault.Fault{Kind: kind, Operation: first.Handler[at].Name, IsAtFirst: true, IsOptional: true}, IsLong: true,
+		})
+	}
+	add(BacklogCheck, fault.Slow, "messages 1, 2 and a duplicate of 2 wait in the broker, and the first %s is slow", 0, 1, 1)
+	add(fault.Failure.Name, fault.Failure, "messages 1 and 2 wait in the broker, and the first %s fails", 0, 1)
+	if !p.LacksSignals {
+		add(fault.Shutdown.Name, fault.Shutdown, "messages 1 and 2 wait in the broker, and the process is told to stop during %s", 0, 1)
+	}
+	if second.Delivery.Malformed() != "" {
+		scenarios = append(scenarios, &Scenario{
+			Check: fault.MalformedMessage.Name, Also: []string{DuplicateCheck}, Subject: BacklogCheck, When: "an unreadable message waits before message 1",
+			Script: Poison, Messages: []int{1, 0}, Fault: fault.Fault{Kind: fault.MalformedMessage},
+		})
+	}
+	return scenarios
+}
+
+// relayBacklogs lets the rows of the first two messages wait before the relay reads.
+func (p planner) relayBacklogs() (scenarios []*Scenario) {
+	sends := func(w Work) int { return slices.IndexFunc(w.Relay, op.Operation.IsOutgoing) }
+	if sends(p.Works[0]) < 0 || sends(p.Works[1]) < 0 {
+		return nil
+	}
+	o := p.Works[0].Relay[sends(p.Works[0])]
+	add := func(kind *fault.Kind, name, when string) {
+		scenarios = append(scenarios, &Scenario{
+			Check: kind.Name, Also: []string{fault.Crash.Name}, Subject: "relay's " + BacklogCheck,
+			When:   fmt.Sprintf("the rows of %s and %s wait for the relay, and "+when, p.NameOf(0), p.NameOf(1), name),
+			Script: RelayBacklog, Messages: []int{0, 1}, Fault: fault.Fault{Kind: kind, Message: 1, Operation: name, IsOptional: true},
+		})
+	}
+	if fault.Failure.Fits(o) {
+		add(fault.Failure, o.Name, "%s fails once")
+		if other := p.Works[1].Relay[sends(p.Works[1])]; other.Name == o.Name {
+			add(fault.Failure, o.Name+" (2)", "%s fails once")
+		} else if fault.Failure.Fits(other) {
+			add(fault.Failure, other.Name, "%s fails once")
+		}
+	}
+	if p.IsProgram && !p.LacksSignals {
+		add(fault.Shutdown, o.Name, "the process is told to stop during %s")
+	}
+	return scenarios
+}
+
+// disconnections disturbs an idle program between its first two messages.
+func (p planner) disconnections() (scenarios []*Scenario) {
+	add := func(kind *fault.Kind, play Script, when string, also ...string) {
+		scenarios = append(scenarios, &Scenario{
+			Check: kind.Name, Also: also, Subject: p.NameOf(1), When: when + " before " + p.NameOf(1),
+			Script: play, Messages: []int{1}, Fault: fault.Fault{Kind: kind, Message: 1}, IsLong: true,
+		})
+	}
+	if p.HasBroker { // whether a publish meets the broken connection is left to chance
+		add(fault.CutConnection, Reconnect, "the broker restarts, and cuts its connections", fault.Failure.Name, fault.NoConfirmation.Name, fault.Crash.Name)
+	}
+	if d := p.Works[1].Delivery; d != nil && d.Log != "" {
+		add(fault.Rebalance, Regroup, "the consumer's group rebalances", DuplicateCheck)
+	}
+	return scenarios
+}
+
+// firstStart makes a request while a server may still be setting itself up.
+func (p planner) firstStart() []*Scenario {
+	if w := p.Works[0]; !p.HasStart || w.Delivery != nil || !slices.ContainsFunc(slices.Concat(w.Handler, w.Relay), op.Operation.IsOutgoing) {
+		return nil
+	}
+	return []*Scenario{{
+		Check: fault.FirstStart.Name, Subject: p.NameOf(0), When: p.NameOf(0) + " comes during the first start",
+		Script: FirstRequest, Messages: []int{0}, Fault: fault.Fault{Kind: fault.FirstStart, IsOptional: true},
+	}}
+}
+
+// wakenings disturbs a relay that only sends what a handler has failed to. It has no undisturbed step, but must repeat that publish.
+func (p planner) wakenings() (scenarios []*Scenario) {
+	if _, relays := p.Operations(); !p.HasRelay || slices.ContainsFunc(relays, op.Operation.IsOutgoing) {
+		return nil
+	}
+	for i, w := range p.Works {
+		at := slices.IndexFunc(w.Handler, func(o op.Operation) bool { return o.IsOutgoing() && fault.Failure.Fits(o) })
+		if at < 0 {
+			continue
+		}
+		o := w.Handler[at]
+		again := "relay " + o.Name
+		if p.IsProgram {
+			again = o.Name + " (2)"
+		}
+		for _, kind := range []*fault.Kind{fault.Crash, fault.Failure} {
+			t := p.faulty(i, kind, again, o.Name+" fails once, and then "+fmt.Sprintf(kind.When, again, o.Server))
+			t.Subject, t.Fault.FailsFirst, t.Fault.IsOptional = t.Subject+" after a failure", o.Name, true
+			scenarios = append(scenarios, t)
+		}
+		break
+	}
+	return scenarios
+}

@@ -1,0 +1,361 @@
+package plan
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/fault"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
+)
+
+// A Scenario is the plan for one disturbed run.
+type Scenario struct {
+	// Check is its kind, such as "crash", which users store. Subject names its messages, and When is a clause that describes it.
+	Check, Subject, When string
+	// Also names the checks whose harms it may show as well, in part by chance. What is accepted for those is for it, so it comes after them.
+	Also     []string
+	Script   Script
+	Messages []int
+	Fault    fault.Fault
+	// Swap, unless it is 0, is a message that may as well take effect before its predecessor.
+	Swap int
+	// Shorter, if set, is the failure at the step of this outage, which may show that both are the same.
+	Shorter *Scenario
+	// IsLong is set if the run must wait out a backoff.
+	IsLong bool
+}
+
+// A Script is a way to deliver the Messages of a trial. Those before them come as usual.
+type Script int
+
+const (
+	Duplicate    Script = iota // the first comes again after the second
+	Race                       // one process is paused with the first, and another gets the second
+	Redeliver                  // the only one meets the fault, and comes until it is acknowledged
+	Request                    // the only one meets the fault, and does not come again
+	Overtake                   // the next one comes while the only one hangs
+	RelayRace                  // two relays start on the rows of the only one
+	Order                      // they come in this order
+	OutOfOrder                 // the first comes after all later ones up to the second
+	Backlog                    // they wait in the broker while the program is down
+	Poison                     // likewise, and the first is made unreadable
+	RelayBacklog               // their rows wait for the relay
+	Reconnect                  // the broker restarts before the only one
+	Regroup                    // the group rebalances before the only one
+	FirstRequest               // the only one comes as soon as a program that starts on a new database takes it
+)
+
+// The checks that other code asks for. RaceCheck is that of two different messages in two processes.
+const DuplicateCheck, RaceCheck, relayCheck = "duplicate", "race", "two relays"
+
+// KeepsOrder reports whether the messages of t first come in their usual order, one after the other.
+func (t *Scenario) KeepsOrder() bool {
+	return t.Swap == 0 && t.Script != Order && t.Script != OutOfOrder
+}
+
+// Label names the check and its step.
+func (t *Scenario) Label() string {
+	switch {
+	case t.Fault.Operation == "":
+		return t.Check
+	case t.Fault.Kind == fault.Hold:
+		return t.Check + " within " + t.Fault.Operation
+	}
+	return t.Check + " at " + t.Fault.Operation
+}
+
+// Name returns that of the subtest.
+func (t *Scenario) Name() string { return t.Subject + "/" + t.Label() }
+
+// A planner lists the trials for one question.
+type planner struct {
+	*FaultFreeRun
+	Method
+}
+
+// Scenarios returns the trials that can be played, and notes about what they leave out.
+func Scenarios(q Method, ref *FaultFreeRun) (scenarios []*Scenario, notes []string) {
+	switch p := (planner{ref, q}); {
+	case q == Messages && ref.AcksEarly: // a crash shows the harm of that, and the others can only doubt
+		scenarios = slices.Concat(p.faults(), p.duplicates(), p.races(), p.relayRaces(), p.production())
+	case q == Messages:
+		scenarios = slices.Concat(p.duplicates(), p.races(), p.faults(), p.relayRaces(), p.production())
+	case q == Requests:
+		scenarios = slices.Concat(p.faults(), p.relayRaces(), p.production())
+	case q == AnyOrder:
+		scenarios = slices.Concat(p.orders(), p.races())
+	default:
+		scenarios = slices.Concat(p.latecomers(), p.races())
+	}
+	slices.SortStableFunc(scenarios, func(a, b *Scenario) int { return min(1, len(a.Also)) - min(1, len(b.Also)) })
+	for i := range ref.Works {
+		if twin := ref.twinOf(i); twin < i && (q == Messages || q == Requests) {
+			notes = append(notes, fmt.Sprintf("%s is handled just as %s is, which gets the faults for both", q.NameOf(i), q.NameOf(twin)))
+		}
+	}
+	if ref.LacksSignals && (q == Messages || q == Requests) {
+		notes = append(notes, "this system has no SIGTERM, so that no shutdown is tried")
+	}
+	if ref.AcksEarly && len(ref.Works) > 1 && (q == Messages || q == Requests) {
+		notes = append(notes, "no backlog, shutdown or cut connection is tried, since those need an acknowledgement after the work")
+	}
+	var leftOut []string
+	note := ""
+	scenarios = slices.DeleteFunc(scenarios, func(t *Scenario) bool {
+		switch {
+		case !t.Fault.Kind.IsRace():
+			return false
+		case ref.FixedPort != 0:
+			note = fmt.Sprintf("the program has the fixed port %d, so that one process runs at a time. To avoid that, take its address from Process.Addr before Run", ref.FixedPort)
+		case ref.AcksEarly && t.Script != RelayRace:
+			note = "the program acknowledges before its work or not at all, so that nothing shows when a replica is done"
+		default:
+			return false
+		}
+		leftOut = append(leftOut, strconv.Quote(t.Check))
+		return true
+	})
+	if slices.Sort(leftOut); leftOut != nil {
+		notes = append(notes, note+". These races are left out: "+strings.Join(slices.Compact(leftOut), ", "))
+	}
+	return scenarios, notes
+}
+
+// paused returns a copy of t for each step of its first message at which a race can begin. Until its first
+// statement has run, a process might as well not have begun. A write outside a transaction is also
+// paused before its commit, since a condition such as WHERE NOT EXISTS does not see what is uncommitted.
+//
+// If the process holds a lock that it would delete without asking whose it is, so would another replica. The race is then also tried without that lock.
+func paused(t Scenario, operations []op.Operation) (scenarios []*Scenario) {
+	add := func(kind *fault.Kind, o op.Operation) *Scenario {
+		t := t
+		t.Fault = fault.Fault{Kind: kind, Message: t.Messages[0], Operation: o.Name}
+		scenarios = append(scenarios, &t)
+		return &t
+	}
+	hasBegun := false
+	for _, o := range targets(operations) {
+		if hasBegun && o.Kind != op.Poll && o.Kind != op.HTTPResponse { // the next step follows that at once
+			add(fault.Pause, o)
+			if lock := ownerlessLockAt(o, operations); lock != "" {
+				lapse := add(fault.ExpiredLock, o)
+				lapse.Check, lapse.Also, lapse.Fault.Lock = "expired lock", []string{t.Check}, lock
+				lapse.When += ", and a third deletes their lock, which has no owner"
+			}
+		}
+		if o.Autocommits && !o.IsAtomic {
+			add(fault.Hold, o)
+		}
+		hasBegun = hasBegun || o.Kind != op.Begin
+	}
+	return scenarios
+}
+
+// ownerlessLockAt returns a lock that is taken before s, and is deleted after it whoever holds it, or "".
+func ownerlessLockAt(o op.Operation, operations []op.Operation) string {
+	at := slices.IndexFunc(operations, func(other op.Operation) bool { return other.Name == o.Name })
+	isHeld := map[string]bool{}
+	for _, earlier := range operations[:at] {
+		if earlier.Lock != "" {
+			isHeld[earlier.Lock] = !earlier.Unlocks
+		}
+	}
+	for _, later := range operations[at+1:] {
+		if later.Unlocks && isHeld[later.Lock] {
+			return later.Lock
+		}
+	}
+	return ""
+}
+
+func (p planner) duplicates() (scenarios []*Scenario) {
+	last := len(p.Works) - 1
+	for i, w := range p.Works {
+		name := p.NameOf(i)
+		scenarios = append(scenarios, &Scenario{Check: DuplicateCheck, Subject: name, When: name + " comes twice", Script: Duplicate, Messages: []int{i, i}})
+		if i < last {
+			scenarios = append(scenarios, &Scenario{Check: "late duplicate", Subject: name, When: name + " comes again after " + p.NameOf(last), Script: Duplicate, Messages: []int{i, last}})
+		}
+		if len(p.handlerOf(i)) > 0 {
+			race := Scenario{Check: "duplicate race", Subject: name, When: "two replicas get " + name + " at once", Script: Race, Messages: []int{i, i}}
+			scenarios = append(scenarios, paused(race, w.Handler)...)
+		}
+	}
+	return scenarios
+}
+
+// races pairs each message with the next. They must end as if one had come after the other.
+func (p planner) races() (scenarios []*Scenario) {
+	for j := 1; j < len(p.Works); j++ {
+		if p.Method == Messages && p.staysInOrder(j-1, j) {
+			continue
+		}
+		for _, pair := range [][]int{{j - 1, j}, {j, j - 1}} {
+			scenarios = append(scenarios, paused(Scenario{
+				Check: RaceCheck, Subject: fmt.Sprintf("messages %d and %d", pair[0]+1, pair[1]+1),
+				When: fmt.Sprintf("two replicas get messages %d and %d at once", j, j+1), Script: Race, Messages: pair, Swap: j,
+			}, p.Works[pair[0]].Handler)...)
+		}
+	}
+	return scenarios
+}
+
+// faults gives each step the rows of the table that fit it.
+func (p planner) faults() (scenarios []*Scenario) {
+	for i := range p.Works {
+		scenarios = slices.Concat(scenarios, p.faultsAt(i, targets(p.handlerOf(i)), false), p.faultsAt(i, p.relayOf(i), true))
+		for _, name := range p.lostAcks(i) {
+			when := "the process crashes before its " + name
+			if name == op.Acknowledgement {
+				when = "the process crashes before it acknowledges " + p.NameOf(i)
+			}
+			scenarios = append(scenarios, p.faulty(i, fault.Crash, name, when))
+		}
+		scenarios = slices.Concat(scenarios, p.overtakings(i), p.twinFaults(i))
+	}
+	return scenarios
+}
+
+// faultsAt returns the trials for the steps of the handler or the relay. In a program, they get one outage of each server.
+func (p planner) faultsAt(i int, operations []op.Operation, isRelay bool) (scenarios []*Scenario) {
+	hasOutage, hasLostTx := map[string]bool{}, false
+	for _, o := range operations {
+		byKind := map[*fault.Kind]*Scenario{}
+		for _, kind := range fault.Table {
+			t := p.faulty(i, kind, o.Name, fmt.Sprintf(kind.When, o.Name, o.Server))
+			switch {
+			case !kind.Fits(o), kind.Then == fault.KeepFailing && hasOutage[o.Server]:
+				continue
+			case kind == fault.AmbiguousFailure && o.Kind == op.Publish && isRelay && !p.IsProgram:
+				continue // the next round of a function repeats it, as after a crash at the next step
+			case kind.Then == fault.KeepFailing && p.IsProgram:
+				t.IsLong, hasOutage[o.Server] = true, true
+			case kind.Then == fault.KeepFailing && o.Kind == op.Write && !o.Autocommits && !hasLostTx: // its error is another than that of a failure
+				hasLostTx = true
+			case kind.Then == fault.KeepFailing:
+				t.Shorter = byKind[fault.Failure]
+			}
+			scenarios, byKind[kind] = append(scenarios, t), t
+		}
+	}
+	return scenarios
+}
+
+func (p planner) faulty(i int, kind *fault.Kind, at, when string) *Scenario {
+	t := &Scenario{Check: kind.Name, Subject: p.NameOf(i), When: when, Script: Redeliver, Messages: []int{i}, Fault: fault.Fault{Kind: kind, Message: i, Operation: at}}
+	if kind == fault.AmbiguousFailure { // it is like a crash after its step, in a process that lives on without its connection
+		t.Also = []string{fault.Crash.Name, fault.Failure.Name, fault.CutConnection.Name}
+	}
+	if p.Method == Requests {
+		t.Script = Request
+	}
+	return t
+}
+
+// twinFaults gives the first twin of a message those faults in which it matters that the other has left something.
+// After a crash, the next process starts beside that, and has forgotten it. A failed write that no transaction covers leaves an old value, and not none.
+func (p planner) twinFaults(i int) (scenarios []*Scenario) {
+	if p.twinOf(i) != i-1 {
+		return nil
+	}
+	operations := targets(p.Works[i].Handler)
+	if at := slices.IndexFunc(operations, fault.Crash.Fits); at >= 0 {
+		// A start may change data on purpose. To accept that must not hide the harms of other crashes.
+		t := p.faulty(i, fault.Crash, operations[at].Name, fmt.Sprintf("the process crashes as it begins with %s, and another starts beside what %s has left", p.NameOf(i), p.NameOf(i-1)))
+		t.Check, t.Also = "restart", []string{fault.Crash.Name}
+		scenarios = append(scenarios, t)
+	}
+	for _, o := range operations {
+		if o.Autocommits && o.IsAtomic && o.Lock == "" {
+			scenarios = append(scenarios, p.faulty(i, fault.Failure, o.Name, fmt.Sprintf(fault.Failure.When, o.Name)))
+		}
+	}
+	return scenarios
+}
+
+// lostAcks returns the acknowledgements for message i whose loss makes something come again, and is worth a run.
+func (p planner) lostAcks(i int) []string {
+	switch w := p.Works[i]; {
+	case p.twinOf(i) < i:
+		return nil
+	case p.Method == Requests && w.Delivery == nil: // nobody makes the request again
+		return slices.DeleteFunc(slices.Clone(w.Acks), func(name string) bool { return name == op.Acknowledgement })
+	default:
+		return w.Acks
+	}
+}
+
+// overtakings lets the next message come while a program is at work on message i, so that it has two in its hands.
+func (p planner) overtakings(i int) (scenarios []*Scenario) {
+	if !p.IsProgram || i+1 == len(p.Works) {
+		return nil
+	}
+	add := func(then string, kind *fault.Kind, o op.Operation) {
+		scenarios = append(scenarios, &Scenario{
+			Check: "overtaking", Subject: p.NameOf(i), When: fmt.Sprintf("%s comes during %s%s", p.NameOf(i+1), o.Name, then),
+			Script: Overtake, Messages: []int{i}, Swap: i + 1, Fault: fault.Fault{Kind: kind, Message: i, Operation: o.Name, AwaitsNextMessage: true},
+		})
+	}
+	w := p.Works[i]
+	// The acknowledgement of the later message may cover the earlier. An early one loses that in any crash.
+	if operations := p.handlerOf(i); len(operations) > 0 && w.Delivery != nil && p.Works[i+1].Delivery != nil && !p.AcksEarly {
+		add(", and the process then crashes", fault.Crash, operations[0])
+	}
+	// The mark of a relay may cover a row that it has not read.
+	relay := p.relayOf(i)
+	if at := slices.IndexFunc(relay, op.Operation.IsOutgoing); at >= 0 {
+		add("", fault.Delay, relay[at])
+	}
+	return scenarios
+}
+
+// relayRaces lets the relays of two replicas make a round at once, when the first message that gives them work has come.
+func (p planner) relayRaces() []*Scenario {
+	i := slices.IndexFunc(p.Works, func(w Work) bool { return len(w.FirstRound) > 0 })
+	if i < 0 {
+		return nil
+	}
+	race := Scenario{Check: relayCheck, Subject: p.NameOf(i), When: "the relays of two replicas run at once", Script: RelayRace, Messages: []int{i}}
+	return paused(race, p.Works[i].FirstRound)
+}
+
+// orders permutes the first two messages, the first three and so on, since a final state would hide the earlier ones.
+func (p planner) orders() (scenarios []*Scenario) {
+	orders := [][]int{{0}}
+	for newest := 1; newest < len(p.Works); newest++ {
+		var longer [][]int
+		for _, order := range orders {
+			for at := newest; at >= 0; at-- {
+				order := slices.Insert(slices.Clone(order), at, newest)
+				if longer = append(longer, order); at == newest { // the shorter order has its own trial
+					continue
+				}
+				var numbers []string
+				for _, i := range order {
+					numbers = append(numbers, fmt.Sprint(i+1))
+				}
+				scenarios = append(scenarios, &Scenario{
+					Check: "order", Subject: "messages " + strings.Join(numbers, " "),
+					When: "the messages come in the order " + strings.Join(numbers, ", "), Script: Order, Messages: order,
+				})
+			}
+		}
+		orders = longer
+	}
+	return scenarios
+}
+
+// latecomers holds back each message until after each later one.
+func (p planner) latecomers() (scenarios []*Scenario) {
+	for newest := range p.Works {
+		for late := range newest {
+			scenarios = append(scenarios, &Scenario{
+				Check: "late", Subject: fmt.Sprintf("message %d after %d", late+1, newest+1),
+				When: fmt.Sprintf("%s comes after %s, and should change nothing", p.NameOf(late), p.NameOf(newest)), Script: OutOfOrder, Messages: []int{late, newest},
+			})
+		}
+	}
+	return scenarios
+}

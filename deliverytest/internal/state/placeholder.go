@@ -1,0 +1,342 @@
+package state
+
+import (
+	"fmt"
+	"math"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+)
+
+// This file learns which values differ between undisturbed runs. Nothing else is masked,
+// apart from a UUID that none of them has, and a time within the run itself.
+//
+// Two runs may agree by chance, as a clock in seconds does. So before a test reports
+// a difference, it learns from one more run, which is later than the disturbed one.
+
+// Placeholders knows which values are generated. It is safe for concurrent use.
+type Placeholders struct {
+	messages string
+	// given holds the UUIDs of the seed and of the messages, and the times of the messages.
+	given map[string]bool
+	// seeded holds the literals of the seed.
+	seeded map[string]bool
+
+	mu     sync.RWMutex
+	seen   map[word]frequency
+	fields map[string]habit
+	// fixed holds the times that no run has taken from its clock.
+	fixed map[time.Time]bool
+	// unordered holds the topics whose messages have no fixed order.
+	unordered map[string]bool
+	// inert holds each word for which [Masks.isInert] has held since the last run was learned.
+	inert *sync.Map
+}
+
+// A word is a literal of a field, or a piece of one. The name of the field includes its source, and is empty for a UUID.
+type word struct{ field, text string }
+
+// A frequency says how many undisturbed runs have had a word.
+type frequency int
+
+const (
+	never frequency = iota
+	sometimes
+	formerly // all had it, until a later one did not
+	always
+)
+
+// A habit says how the values of a field differ between undisturbed runs.
+type habit struct {
+	// moves is set if its times follow the clock, and varies if it has generated words. isOpaque is set if those are bytes with nothing in common.
+	moves, varies, isOpaque bool
+	amounts                 []spread
+	// isStableHeader is set for a header in which nothing but a time differs. No other is compared.
+	isStableHeader bool
+}
+
+// A spread holds the values of a number that depends a little on the clock, such as a fee by the second.
+type spread struct{ lo, hi float64 }
+
+func (s spread) mask() string { return fmt.Sprintf("<about %.6g>", (s.lo+s.hi)/2) }
+
+// NewPlaceholders returns masks that keep the values of the seed, and those in the text of the messages.
+func NewPlaceholders(seed map[string][]string, messages string) *Placeholders {
+	m := &Placeholders{
+		messages: messages, given: map[string]bool{}, seeded: map[string]bool{},
+		seen: map[word]frequency{}, fields: map[string]habit{}, fixed: map[time.Time]bool{}, unordered: map[string]bool{}, inert: new(sync.Map),
+	}
+	keep := func(text string, isMessage bool) {
+		for _, token := range tokens.FindAllString(text, -1) {
+			if isUUID(token) {
+				m.given[strings.ToLower(token)] = true
+			} else if t, ok := parseMoment(token); ok {
+				m.fixed[t.at.UTC()] = true
+				m.given[t.at.UTC().String()] = m.given[t.at.UTC().String()] || isMessage
+			}
+		}
+	}
+	keep(messages, true)
+	for _, e := range (Seed{}).Changes(seed).unfolded() {
+		for name, literal := range e.Row {
+			if w := (word{e.Source + "." + name, literal}); m.seen[w] == never {
+				m.seen[w], m.seeded[literal] = always, true
+				keep(literal, false)
+			}
+		}
+	}
+	return m
+}
+
+func (m *Placeholders) isStable(field, text string) bool { return m.seen[word{field, text}] == always }
+
+// FixedTimes returns the times after the given one that come from the seed or a message.
+func (m *Placeholders) FixedTimes(after time.Time) (times []time.Time) {
+	m.mu.RLock()
+	defer m.mu.RUnlock()
+	for t := range m.fixed {
+		if t.After(after) {
+			times = append(times, t)
+		}
+	}
+	return times
+}
+
+// A sample holds the literals that a field has had in one run, each with an entry that has it.
+type sample map[string]occurrences
+
+type occurrences struct {
+	Entry
+	count int
+}
+
+func (s sample) size() (n int) {
+	for _, o := range s {
+		n += o.count
+	}
+	return n
+}
+
+func samplesOf(results []Snapshot) map[string]sample {
+	samples := map[string]sample{}
+	for _, e := range slices.Concat(results...).unfolded() {
+		for name, literal := range e.Row {
+			field := e.Source + "." + name
+			if samples[field] == nil {
+				samples[field] = sample{}
+			}
+			o := samples[field][literal]
+			if o.count++; o.count == 1 {
+				o.Entry = e
+			}
+			samples[field][literal] = o
+		}
+	}
+	return samples
+}
+
+// without returns the literals of s that other has less often, in order.
+func (s sample) without(other sample) []string {
+	return slices.DeleteFunc(sortedKeys(s), func(literal string) bool { return other[literal].count >= s[literal].count })
+}
+
+// Learn compares the results of the first undisturbed run with those of another, after each message.
+// If they still differ afterwards, the code is not repeatable.
+func (m *Placeholders) Learn(first, other []Snapshot) {
+	a, b := samplesOf(first), samplesOf(other)
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.count(vocabulary(a, b), vocabulary(b, a))
+	for field := range a {
+		f, isKnown := m.fields[field]
+		f.moves = f.moves || moves(a[field], b[field])
+		m.fields[field] = f
+		differing := slices.DeleteFunc(a[field].without(b[field]), func(literal string) bool { return !m.hasNewWord(field, literal, a[field][literal].Clock) })
+		switch {
+		case strings.Contains(field, "."+headerPrefix):
+			hasNewID := func(literal string) bool {
+				return slices.ContainsFunc(m.cut(field, literal, unquote(literal), a[field][literal].Clock, false), func(p part) bool { return p.kind == generated })
+			}
+			f.isStableHeader = (f.isStableHeader || !isKnown) && len(differing) == 0 && !slices.ContainsFunc(sortedKeys(a[field]), hasNewID)
+		case a[field].size() == b[field].size(): // the values of a missing row are not generated
+			f.learn(differing, a[field], b[field])
+		}
+		m.fields[field] = f
+	}
+	m.inert = new(sync.Map)
+	for _, r := range m.splitLocked(slices.Concat(first...).unfolded()) {
+		r.each(func(_ string, p *part) {
+			if p.kind == instant && p.unit == 0 {
+				m.fixed[p.at.UTC()] = true
+			}
+		})
+	}
+}
+
+// vocabulary counts the words of a run. It splits only the fields in which the other run differs.
+func vocabulary(samples, other map[string]sample) map[word]int {
+	all := map[word]int{}
+	for field, s := range samples {
+		differs := len(s.without(other[field]))+len(other[field].without(s)) > 0
+		for literal, o := range s {
+			text, own := wordsOf(literal), []string{literal}
+			for _, token := range tokens.FindAllString(text, -1) {
+				own, all[word{"", token}] = append(own, token), 1
+			}
+			if !differs {
+				text = ""
+			}
+			for _, w := range words.FindAllString(text+" "+tokens.ReplaceAllString(text, " "), -1) {
+				own = append(append(own, w, outline(w)), serials.FindAllString(w, -1)...)
+				for _, i := range joints(w) {
+					own = append(own, w[:i+1], w[i:])
+				}
+			}
+			slices.Sort(own)
+			for _, w := range slices.Compact(own) {
+				all[word{field, w}] += o.count
+			}
+		}
+	}
+	return all
+}
+
+// count takes a word for shared if as many values have it in both runs. A clock may tick between two rows of one run, and not of the other.
+func (m *Placeholders) count(a, b map[word]int) {
+	for _, side := range []map[word]int{a, b} {
+		for w := range side {
+			switch isShared := a[w] == b[w]; {
+			case m.seen[w] == never && isShared:
+				m.seen[w] = always
+			case m.seen[w] == never:
+				m.seen[w] = sometimes
+			case m.seen[w] == always && !isShared:
+				m.seen[w] = formerly
+			}
+		}
+	}
+}
+
+// moves reports whether two runs have different times in a field. A number counts only if it has kept its offset from the clock.
+func moves(a, b sample) bool {
+	var numbers [2][]interval
+	for side, s := range []sample{a, b} {
+		other := []sample{b, a}[side]
+		shared := ""
+		for literal := range other {
+			shared += " " + wordsOf(literal)
+		}
+		for _, literal := range s.without(other) {
+			for _, token := range tokens.FindAllString(wordsOf(literal), -1) {
+				if isUUID(token) || strings.Contains(shared, token) {
+					continue
+				}
+				if t, ok := parseMoment(token); ok && !t.isNumber {
+					return true
+				} else if c := s[literal].Clock; ok && t.at.Sub(c.Ended).Abs() < 400*day { // a snowflake ID grows too, but is years away
+					numbers[side] = append(numbers[side], t.offsets(c.Epoch, c.Ended))
+				}
+			}
+		}
+	}
+	return slices.ContainsFunc(numbers[0], func(x interval) bool { return slices.ContainsFunc(numbers[1], x.overlaps) })
+}
+
+// hasNewWord reports whether a literal that only one run has differs in more than its UUIDs and times.
+func (m *Placeholders) hasNewWord(field, literal string, c Clock) bool {
+	text := unquote(literal)
+	return bytesOf(text) != nil || slices.ContainsFunc(m.cut(field, literal, text, c, true), func(p part) bool {
+		return p.kind == plain && slices.ContainsFunc(words.FindAllString(p.text, -1), func(w string) bool { return !m.isStable(field, w) })
+	})
+}
+
+var (
+	// A plain word that differs between runs is a decision, and not an ID.
+	decision   = regexp.MustCompile(`^(?:true|false|null|"[A-Z]?[a-z_ ]{0,15}"|"[A-Z_]{1,15}")$`)
+	consonants = regexp.MustCompile(`(?i)[b-df-hj-np-tv-xz]{4}`)
+	number     = regexp.MustCompile(`^(?:-?\d+(?:\.\d+)?|"-?\d+\.\d+"|"\d{1,3}")$`)
+)
+
+// learn explains the given literals, which the sample a of a field has, and b lacks.
+func (f *habit) learn(literals []string, a, b sample) {
+	var amounts []float64
+	for _, literal := range literals {
+		switch raw := bytesOf(unquote(literal)); {
+		case raw != nil:
+			isAlike := func(other string) bool {
+				second := bytesOf(unquote(other))
+				return isMessage(raw) && isMessage(second) || shareBytes(raw, second)
+			}
+			f.varies, f.isOpaque = true, f.isOpaque || !f.varies && !slices.ContainsFunc(b.without(a), isAlike)
+		case number.MatchString(literal) && !isID(literal, a, b):
+			amounts = append(amounts, valueOf(literal))
+		case !decision.MatchString(literal) || consonants.MatchString(literal):
+			f.varies = true
+		}
+	}
+	var others []float64
+	for _, literal := range b.without(a) {
+		if number.MatchString(literal) {
+			others = append(others, valueOf(literal))
+		}
+	}
+	slices.Sort(amounts)
+	slices.Sort(others)
+	for i := 0; i < len(amounts) && len(amounts) == len(others); i++ {
+		f.addAmount(amounts[i], others[i], a)
+	}
+}
+
+func valueOf(literal string) float64 {
+	n, _ := strconv.ParseFloat(unquote(literal), 64)
+	return n
+}
+
+// SequenceOffset is how far ahead of the first undisturbed run the sequences of the others are.
+const SequenceOffset = 500
+
+// isID reports whether a number that differs between runs is an ID. A small one or one with a
+// fraction is not, and neither is one that replaces a number of the seed, unless a sequence has made it.
+func isID(literal string, a, b sample) bool {
+	n := math.Abs(valueOf(literal))
+	if _, isSerial := b[fmt.Sprint(int64(n)+SequenceOffset)]; isSerial || n >= 1<<32 && !strings.Contains(literal, ".") {
+		return true
+	}
+	return n >= 1000 && !strings.Contains(literal, ".") && len(a.replaced()) == 0
+}
+
+// replaced returns the numbers in the rows of the seed that the run has changed.
+func (s sample) replaced() (numbers []float64) {
+	for literal, e := range s {
+		if e.IsRemoved && number.MatchString(literal) {
+			numbers = append(numbers, valueOf(literal))
+		}
+	}
+	return numbers
+}
+
+// addAmount takes x and y for the same amount, if they differ much less than x does from what was there before.
+// To apply or to lose the change then leads far outside their spread.
+func (f *habit) addAmount(x, y float64, s sample) {
+	width, change := math.Abs(x-y), math.Abs(x)
+	for literal := range s {
+		if before := valueOf(literal); before != x {
+			change = min(change, math.Abs(x-before))
+		}
+	}
+	if width > change/10 {
+		return
+	}
+	next := spread{min(x, y) - width, max(x, y) + width}
+	f.amounts = slices.DeleteFunc(slices.Clone(f.amounts), func(s spread) bool {
+		overlaps := s.lo <= next.hi && next.lo <= s.hi
+		if overlaps {
+			next = spread{min(s.lo, next.lo), max(s.hi, next.hi)}
+		}
+		return overlaps
+	})
+	f.amounts = append(f.amounts, next)
+}

@@ -1,0 +1,244 @@
+package state
+
+import (
+	"cmp"
+	"encoding/base64"
+	"fmt"
+	"math/rand"
+	"strings"
+	"testing"
+	"time"
+)
+
+// start is that of the first run. The second comes after ten seconds, and the disturbed one after twenty.
+var start = time.Date(2027, 1, 5, 10, 0, 7, 0, time.UTC)
+
+func clockAt(began time.Time) Clock {
+	return Clock{Epoch: began.Add(-time.Minute), Began: began, Ended: began.Add(time.Second)}
+}
+
+func clockOf(run int) Clock {
+	c := clockAt(start.Add(time.Duration(run) * 10 * time.Second))
+	c.Epoch = start.Add(-time.Minute)
+	return c
+}
+
+// compare learns from two undisturbed results, and names the differences of a third.
+func compare(seed map[string][]string, messages string, first, second, got Snapshot, aged ...time.Duration) string {
+	m, c := NewPlaceholders(seed, messages), clockOf(2)
+	first, second, c.Shifts = first.At(clockOf(0)), second.At(clockOf(1)), aged
+	if m.Learn([]Snapshot{first}, []Snapshot{second}); len(m.Diff(first, second)) > 0 {
+		return "cannot tell"
+	}
+	return names(append(m.Diff(first, got.At(c)), m.Reordered(first, got.At(c))...))
+}
+
+func id(n int) string { return fmt.Sprintf(`"%08d-0000-4000-8000-000000000000"`, n) }
+
+// at returns a time that a run has read, plus an offset.
+func at(run int, d time.Duration) string {
+	return `"` + clockOf(run).Began.Add(d+time.Millisecond).Format(time.RFC3339Nano) + `"`
+}
+
+func one(value string) Snapshot { return of(`t {"k": 1, "v": ` + value + "}") }
+
+func TestValues(t *testing.T) {
+	unix := func(run int, d time.Duration) string { return fmt.Sprint(clockOf(run).Began.Add(d).Unix()) }
+	const month = 30 * day
+	for _, test := range []struct{ name, first, second, got, want string }{
+		{"serial", "1001", "1501", "1002", ""},
+		{"serial is missing", "1001", "1501", "null", "t.v"},
+		{"amount", "1001", "1001", "1002", "t.v"},
+		{"small number", "1", "2", "3", "cannot tell"},
+		{"random amount", "1000.5", "2000.5", "1000.5", "cannot tell"},
+		{"amount by the clock", "720.01", "720.51", "720.91", ""},
+		{"that amount twice", "720.01", "720.51", "1441.82", "t.v"},
+		{"word", `"paid"`, `"FAILED"`, `"open"`, "cannot tell"},
+		{"token", `"k3j2h"`, `"p0q9z"`, `"b7b7b"`, ""},
+		{"token in a text", `"paid 450: /r/k3j2h"`, `"paid 450: /r/p0q9z"`, `"paid 450: /r/-b7_b7b"`, ""},
+		{"other text", `"paid 450: /r/k3j2h"`, `"paid 450: /r/p0q9z"`, `"paid 0: /r/b7b7b"`, "t.v"},
+		{"other path", `"/r/k3j2h/paid"`, `"/r/p0q9z/paid"`, `"/r/b7b7b/open"`, "t.v"},
+		{"other script", `"ϩ"`, `"ם"`, `"Ϫ"`, ""},
+		{"clock in a text", `"at 15:16:05"`, `"at 15:16:06"`, `"at 15:17:15"`, ""},
+		{"new UUID", id(1), id(2), id(3), ""},
+		{"given UUID", id(1), id(1), id(3), "t.v"},
+
+		{"now", at(0, 0), at(1, 0), at(2, 0), ""},
+		{"now in seconds", `"2027-01-05T10:00:07Z"`, `"2027-01-05T10:00:07Z"`, `"2027-01-05T10:00:27Z"`, ""},
+		{"a month from now", at(0, month), at(1, month), at(2, month), ""},
+		{"two months", at(0, month), at(1, month), at(2, 2*month), "t.v"},
+		{"a minute more", at(0, time.Minute), at(1, time.Minute), at(2, 2*time.Minute), "t.v"},
+		{"a Unix time", unix(0, month), unix(1, month), unix(2, month), ""},
+		{"a later one", unix(0, month), unix(1, month), unix(2, 2*month), "t.v"},
+		{"a count that looks like one", "1800004096", "1800004096", "1800008192", "t.v"},
+		{"an ID that looks like one", "1800004096", "1611111111", "1999999999", ""},
+		{"a snowflake ID", "2140000000000000001", "2140000040000000001", "2140000080000000001", ""},
+		{"given time", at(0, 0), at(0, 0), at(0, time.Millisecond), "t.v"},
+		{"future date", `"2041-01-31"`, `"2041-01-31"`, `"2041-03-02"`, "t.v"},
+		{"tomorrow", `"2027-01-05"`, `"2027-01-05"`, `"2027-01-06"`, "t.v"},
+		{"the next minute", `"2027-01-05 11:00"`, `"2027-01-05 11:01"`, `"2027-01-05 11:01"`, ""},
+	} {
+		if got := compare(nil, "", one(test.first), one(test.second), one(test.got)); got != test.want {
+			t.Errorf("%s: got %q, want %q", test.name, got, test.want)
+		}
+	}
+}
+
+func TestCopyHasID(t *testing.T) {
+	const seeded = `{"id": "e0", "state": "new", "cents": 0}`
+	for _, test := range []struct {
+		event, row string
+		want       bool
+	}{
+		{`{"to": "ann", "cents": 5}`, "", false},
+		{`{"event_id": "x"}`, "", true},
+		{`{"note": ` + id(1) + "}", "", true},
+		{`{"body": "m1"}`, "", true},
+		{`{"order": "e1"}`, `{"id": "e1"}`, true},
+		{`{"order_id": "e0"}`, `{"id": "e0", "state": "paid", "cents": 0}`, true},
+		{`{"order_id": "e0"}`, `{"id": "e0", "state": "new", "cents": 5}`, false},
+	} {
+		want := of("publish:e "+test.event, "-orders "+seeded, "orders "+cmp.Or(test.row, seeded))
+		m := NewPlaceholders(map[string][]string{"orders": {seeded}}, `{"ID": "m1", "Who": "ann"}`)
+		if d := m.Diff(want, append(want, want[0])); len(d) != 1 || d[0].Kind != Duplicate || d[0].HasID != test.want {
+			t.Errorf("%s beside %s: got %+v", test.event, test.row, d)
+		}
+	}
+}
+
+func TestAge(t *testing.T) {
+	const by = time.Hour + 433*time.Second
+	fixed := func(d time.Duration) string {
+		return `"` + time.Date(2041, 1, 1, 9, 0, 0, 0, time.UTC).Add(d).Format(time.RFC3339) + `"`
+	}
+	for _, test := range []struct{ first, second, got, want string }{
+		{at(0, 0), at(1, 0), at(2, -by), ""},
+		{at(0, day), at(1, day), at(2, day-2*by), ""},
+		{at(0, time.Hour), at(1, time.Hour), at(2, 2*time.Hour-by), "t.v"},
+		{fixed(0), fixed(0), fixed(-by), ""},
+		{fixed(0), fixed(0), fixed(time.Hour - by), "t.v"},
+	} {
+		if got := compare(nil, "", one(test.first), one(test.second), one(test.got), by, by); got != test.want {
+			t.Errorf("%s after %s: got %q, want %q", test.got, test.first, got, test.want)
+		}
+	}
+}
+
+func TestRows(t *testing.T) {
+	text := func(id int, v string) Snapshot { return of(fmt.Sprintf(`t {"id": %d, "v": %q}`, id, v)) }
+	balance := func(n string) Snapshot { return of(`-t {"k": 1, "v": 9000}`, `t {"k": 1, "v": `+n+"}") }
+	// family has two orders with the given names, and a line for each of the two orders that follow.
+	family := func(run int, a, b string, first, second int) Snapshot {
+		return of(`orders {"id": `+id(run+1)+`, "who": "`+a+`"}`, `orders {"id": `+id(run+2)+`, "who": "`+b+`"}`,
+			`lines {"n": 1, "order": `+id(run+first)+"}", `lines {"n": 2, "order": `+id(run+second)+"}")
+	}
+	nanos := func(row, event int) Snapshot {
+		id := func(run int) int64 { return clockOf(run).Began.UnixNano() + 7 }
+		return of(fmt.Sprintf(`t {"id": "ORD-%d"}`, id(row)), fmt.Sprintf(`publish:e {"k": 1, "order": "ORD-%d"}`, id(event)))
+	}
+	ticks := func(a, b int) Snapshot {
+		return of(fmt.Sprintf(`t {"k": 1, "v": "at 15:16:0%d"}`, a), fmt.Sprintf(`t {"k": 2, "v": "at 15:16:0%d"}`, b))
+	}
+	claimed := func(a, b int) Snapshot { return of(`t {"k": 1, "by": `+id(a)+"}", `t {"k": 2, "by": `+id(b)+"}") }
+	event := func(n int) string { return `publish:e {"k": 1, "id": ` + id(n) + "}" }
+	headed := func(headers ...string) (r Snapshot) {
+		for i := 0; i < len(headers); i += 2 {
+			r = append(r, Entry{Source: "publish:e", Row: Envelope("", "", map[string]string{"tenant": headers[i], "trace": headers[i+1]}, []byte("a"))})
+		}
+		return r
+	}
+	sent := func(field string, states ...string) (r Snapshot) {
+		for _, s := range states {
+			who, state, _ := strings.Cut(s, " ")
+			r = append(r, of(fmt.Sprintf(`publish:e {%q: %q, "state": %q}`, field, who, state))...)
+		}
+		return r
+	}
+	keyed, keyless := sent("key", "ann opened", "bob opened", "ann closed"), sent("who", "ann opened", "bob opened", "ann closed")
+	for _, test := range []struct {
+		name               string
+		first, second, got Snapshot
+		want               string
+	}{
+		{"serial in a text", text(1001, "INV001001 of 2"), text(1501, "INV001501 of 2"), text(1002, "INV001002 of 2"), ""},
+		{"a small ID in a text", text(1001, "code 001001"), text(1501, "code 001501"), text(7, "code 000007"), ""},
+		{"serial of no row", text(1001, "order 1001"), text(1501, "order 1501"), text(1002, "order 1001"), "t.v"},
+		{"a balance is no ID", balance("8280"), balance("8279"), balance("7559"), "t.v"},
+		{"a balance by the clock", balance("8280"), balance("8279"), balance("8278"), ""},
+		{"a random balance", balance("8280"), balance("5000"), balance("8280"), "cannot tell"},
+
+		{"event of no row", of(`t {"id": `+id(1)+"}", event(1)), of(`t {"id": `+id(2)+"}", event(2)), of(`t {"id": `+id(3)+"}", event(4)), "publish:e.id"},
+		{"an ID from the clock", nanos(0, 0), nanos(1, 1), nanos(2, 2), ""},
+		{"one of no row", nanos(0, 0), nanos(1, 1), nanos(2, 1), "publish:e.order"},
+		{"a clock ticks in one run", ticks(1, 2), ticks(2, 2), ticks(3, 3), ""},
+		{"a clock ticks in the other", ticks(1, 1), ticks(1, 2), ticks(3, 3), ""},
+		{"renamed IDs", family(10, "a", "b", 1, 2), family(20, "a", "b", 1, 2), family(30, "b", "a", 2, 1), ""},
+		{"the wrong parent", family(10, "a", "b", 1, 2), family(20, "a", "b", 1, 2), family(30, "a", "b", 2, 2), "lines.order"},
+		{"equal parents", family(10, "a", "a", 1, 2), family(20, "a", "a", 1, 2), family(30, "a", "a", 2, 1), ""},
+		{"one of equal parents", family(10, "a", "a", 1, 2), family(20, "a", "a", 1, 2), family(30, "a", "a", 2, 2), "lines.order"},
+		{"a wrong field of a parent", family(10, "a", "b", 1, 2), family(20, "a", "b", 1, 2), family(30, "a", "c", 1, 2), "orders.who"},
+		{"the ID of a process", claimed(1, 1), claimed(2, 2), claimed(3, 4), ""},
+
+		{"copy", of(event(1)), of(event(2)), of(event(3), event(3), event(4)), "copies of e; extra publish:e"},
+		{"copy with a new trace", headed("a", "k3j2h"), headed("a", "p0q9z"), headed("a", "b7b7b", "a", "c8c8c"), "copies of e"},
+		{"lost header", headed("a", "k3j2h"), headed("a", "p0q9z"), headed("", "b7b7b"), "publish:e.(header).tenant"},
+
+		{"other keys overtake", keyed, keyed, sent("key", "bob opened", "ann opened", "ann closed"), ""},
+		{"one key overtakes itself", keyed, keyed, sent("key", "bob opened", "ann closed", "ann opened"), "order of publish:e"},
+		{"a copy comes late", keyed, keyed, sent("key", "ann opened", "bob opened", "ann closed", "ann opened"), "copies of e"},
+		{"other entities overtake", keyless, keyless, sent("who", "bob opened", "ann opened", "ann closed"), ""},
+		{"one entity overtakes itself", keyless, keyless, sent("who", "bob opened", "ann closed", "ann opened"), "order of publish:e"},
+
+		{"a map in a state", of(`state:s {"key": "a", "value": 1}`, `state:s {"key": "b", "value": 2}`), of(`state:s {"key": "a", "value": 1}`, `state:s {"key": "b", "value": 2}`),
+			of(`state:s {"key": "a", "value": 2}`, `state:s {"key": "b", "value": 1}`), "state:s.value"},
+	} {
+		if got := compare(nil, "ann bob", test.first, test.second, test.got); got != test.want {
+			t.Errorf("%s: got %q, want %q", test.name, got, test.want)
+		}
+	}
+}
+
+// TestRandomValues checks that no generated value is a difference by chance. As a test does, it learns once more before it reports one.
+func TestRandomValues(t *testing.T) {
+	random := rand.New(rand.NewSource(1))
+	bytes := func(n int) []byte { b := make([]byte, n); random.Read(b); return b }
+	for name, generate := range map[string]func() string{
+		"hex": func() string { return fmt.Sprintf(`"see /r/%x for 450"`, bytes(16)) },
+		"bcrypt": func() string {
+			return `"$2a$10$` + strings.ReplaceAll(base64.StdEncoding.EncodeToString(bytes(42))[:53], "+", ".") + `"`
+		},
+		"base64": func() string { return `"a token=` + base64.StdEncoding.EncodeToString(bytes(16)) + `"` },
+		"URL":    func() string { return `"tok_` + base64.RawURLEncoding.EncodeToString(bytes(16)) + `"` },
+		"JWT": func() string {
+			return `"eyJ9.` + base64.RawURLEncoding.EncodeToString(bytes(30)) + "." + base64.RawURLEncoding.EncodeToString(bytes(30)) + `"`
+		},
+		"bytea":   func() string { return fmt.Sprintf(`"\\x%x"`, bytes(16)) },
+		"int31":   func() string { return fmt.Sprint(random.Int31()) },
+		"int63":   func() string { return fmt.Sprint(random.Int63()) },
+		"code":    func() string { return fmt.Sprintf(`"%06d"`, random.Intn(1e6)) },
+		"invoice": func() string { return fmt.Sprintf(`"INV-20270105-%08d"`, random.Intn(1e8)) },
+	} {
+		for range 25 {
+			m, first := NewPlaceholders(nil, ""), one(generate()).At(clockOf(0))
+			m.Learn([]Snapshot{first}, []Snapshot{one(generate()).At(clockOf(1))})
+			for range 10 {
+				got := one(generate()).At(clockOf(2))
+				if len(m.Diff(first, got)) > 0 {
+					m.Learn([]Snapshot{first}, []Snapshot{one(generate()).At(clockOf(3))})
+				}
+				if d := m.Diff(first, got); len(d) > 0 {
+					t.Errorf("%s: after %v, %v gives: %s", name, first[0].Row, got[0].Row, d[0].Text)
+				}
+			}
+		}
+	}
+}
+
+func TestCreatedRowGivesID(t *testing.T) {
+	seed := map[string][]string{"orders": {`{"id": "e0"}`}}
+	event := Entry{Source: TopicPrefix + "paid", Row: Row{"body": `"e0"`}}
+	want := Snapshot{{Source: "payments", Row: Row{"id": `"e0"`}}, event}
+	if list := NewPlaceholders(seed, "").Diff(want, append(want, event)); len(list) != 1 || !list[0].HasID {
+		t.Errorf("got %+v", list)
+	}
+}

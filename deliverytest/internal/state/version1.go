@@ -1,0 +1,71 @@
+package state
+
+import (
+	"fmt"
+	"strings"
+	"time"
+)
+
+// asVersion1 returns r with the masks of the first version of the file, of which want holds the entries.
+//
+// That version has <time> for each time since 2026, and <UUID> for each given one that is neither in a message nor the
+// ID of a row. It masks a value whole if a part of it is generated, other than a UUID or the serial number of a row.
+func (x Recorder) asVersion1(want, r Snapshot) Snapshot {
+	names := map[string]string{}
+	for i, id := range x.messageUUIDs() {
+		names[id] = fmt.Sprintf("<UUID %d>", i+1)
+	}
+	x.eachSeedUUID(func(id, table, field string, row int) {
+		if field == "id" && names[id] == "" {
+			names[id] = fmt.Sprintf("<ID of row %d of %s>", row, table)
+		}
+	})
+	var rows []row
+	for _, row := range x.split(r.Without(func(_, field string) bool { return strings.HasSuffix(field, encodingField) })) {
+		if row.Row[unexportedField] == "" && !strings.HasPrefix(row.Source, StatePrefix+"$") { // nor does it have these, or the buckets of NATS
+			rows = append(rows, row)
+		}
+	}
+	got := withoutNumbers(render(rows, func(p *part) string {
+		const firstSecond = 1767225600 // of 2026
+		switch name := names[strings.ToLower(p.text)]; {
+		case p.kind == generated && !p.hasHome && isUUID(p.text):
+			return "<new UUID>"
+		case p.kind == givenUUID && !isRandom(p.text):
+			return ""
+		case p.kind == givenUUID && name != "":
+			return name
+		case p.kind == givenUUID:
+			return anyUUID
+		case p.kind == instant && p.isNumber && !p.hasZone && !p.offsets.overlaps(interval{-3 * day, 3 * day}): // it is likely to be a plain number
+			return ""
+		case p.kind == reading, p.kind == generated && p.isNumber, p.kind == instant && !p.at.Add(zoneOf(p.at)).Before(time.Unix(firstSecond, 0)):
+			return "<time>"
+		}
+		return p.mask
+	}))
+	stored := samplesOf([]Snapshot{want})
+	for i, e := range got {
+		for name, literal := range e.Row {
+			s := stored[e.Source+"."+name]
+			if _, isStored := s[literal]; !isStored {
+				e.Row[name] = wholeMask(s, literal, rows[i].parts[name])
+			}
+		}
+	}
+	return got
+}
+
+// wholeMask returns the mask in s that stands for all of a literal with the given parts, or else the literal.
+func wholeMask(s sample, literal string, parts []part) string {
+	for _, p := range parts {
+		isID := p.kind == generated && p.isWhole && isUUID(p.text) // its home has not changed
+		for _, stored := range sortedKeys(s) {
+			isTime := stored == `"<time>"` && p.kind == generated && p.isWhole && tokens.FindString(p.text) == p.text
+			if isTime || p.kind >= reading && !isID && strings.HasPrefix(stored, `"<new `) && strings.Index(stored, ">") == len(stored)-2 {
+				return stored
+			}
+		}
+	}
+	return literal
+}

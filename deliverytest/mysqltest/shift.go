@@ -1,0 +1,156 @@
+package mysqltest
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/timeshift"
+)
+
+// This file lets time pass in a database.
+
+// A shift moves one column back.
+type shift struct {
+	column column
+	// applies is the condition for a value that moves, and assignment moves only those.
+	applies, assignment string
+}
+
+// ShiftTimes moves the times of the last day and of the future back, unless they are among fixed. An integer that
+// is no part of a key counts as a time if it is a Unix time of the last day or the next week, in any unit.
+// Neither a trigger nor ON UPDATE CURRENT_TIMESTAMP runs, and a column is left alone if a constraint forbids the change.
+func (d *database) ShiftTimes(by time.Duration, fixed []time.Time) error {
+	l, err := d.currentLayout()
+	if err != nil {
+		return err
+	}
+	keys, err := texts(d.server.admin, "SELECT table_name, column_name FROM information_schema.key_column_usage WHERE table_schema = ?", d.name)
+	if err != nil {
+		return err
+	}
+	now := time.Now()
+	for _, t := range l.tables {
+		var shifts []shift
+		for _, c := range t.columns {
+			isKey := c.isCounter || slices.ContainsFunc(keys, func(key []string) bool { return key[0] == t.name && key[1] == c.name })
+			switch {
+			case c.isGenerated:
+			case c.isTime():
+				shifts = append(shifts, timeShift(c, by, fixed, now))
+			case (c.dataType == "int" || c.dataType == "bigint") && !isKey:
+				shifts = append(shifts, integerShift(c, timeshift.Ranges(by, fixed, now)))
+			}
+		}
+		if err := d.ageTable(l, t, shifts); err != nil {
+			return fmt.Errorf("moving the times in %s back: %w", t.name, err)
+		}
+	}
+	return nil
+}
+
+func (c column) isTime() bool { return c.dataType == "datetime" || c.dataType == "timestamp" }
+
+func timeShift(c column, by time.Duration, fixed []time.Time, now time.Time) shift {
+	literal := func(t time.Time) string { return t.Format("'2006-01-02 15:04:05.999999'") }
+	name, unit := quoteName(c.name), time.Second
+	for range c.precision {
+		unit /= 10
+	}
+	var stored []string
+	for _, t := range fixed {
+		for _, t := range []time.Time{t.Round(unit), t.Truncate(unit)} { // as MySQL and MariaDB store it
+			if stored = append(stored, literal(t.UTC())); c.dataType == "datetime" {
+				stored = append(stored, literal(t.Local()))
+			}
+		}
+	}
+	applies := name + " > " + literal(now.Add(-timeshift.Past).UTC()) + except(name, stored)
+	return shift{c, applies, fmt.Sprintf("%s = IF(%s, %[1]s - INTERVAL %[3]d SECOND, %[1]s)", name, applies, by/time.Second)}
+}
+
+func integerShift(c column, ranges []timeshift.Range) shift {
+	name, amount := quoteName(c.name), "CASE"
+	for _, r := range ranges {
+		var stored []string
+		for _, n := range r.Fixed {
+			stored = append(stored, fmt.Sprint(n))
+		}
+		amount += fmt.Sprintf(" WHEN %s BETWEEN %d AND %d%s THEN %d", name, r.From, r.To, except(name, stored), r.By)
+	}
+	amount += " ELSE 0 END"
+	return shift{c, amount + " > 0", name + " = " + name + " - " + amount}
+}
+
+// except returns the end of a condition that leaves out some values of a column.
+func except(name string, values []string) string {
+	if slices.Sort(values); len(values) == 0 {
+		return ""
+	}
+	return " AND " + name + " NOT IN (" + strings.Join(slices.Compact(values), ", ") + ")"
+}
+
+func anyApplies(shifts []shift) string {
+	var conditions []string
+	for _, s := range shifts {
+		conditions = append(conditions, s.applies)
+	}
+	return strings.Join(conditions, " OR ")
+}
+
+// ageTable drops the triggers for updates meanwhile, since none can be disabled. It then locks the table, so that no update misses them.
+func (d *database) ageTable(l *layout, t table, shifts []shift) error {
+	if len(shifts) == 0 {
+		return nil
+	}
+	found, err := texts(d.server.admin, fmt.Sprintf("SELECT 1 FROM %s.%s WHERE %s LIMIT 1", d.name, quoteName(t.name), anyApplies(shifts)))
+	if len(found) == 0 {
+		return err
+	}
+	var drops []string
+	var triggers []definition
+	for _, trigger := range l.triggers {
+		if trigger.table == t.name && trigger.event == "UPDATE" {
+			def, err := d.readDefinition("TRIGGER", trigger.name)
+			if err != nil {
+				return err
+			}
+			drops, triggers = append(drops, "DROP TRIGGER "+quoteName(trigger.name)), append(triggers, def)
+		}
+	}
+	if len(drops) > 0 {
+		drops = slices.Insert(drops, 0, "LOCK TABLES "+quoteName(t.name)+" WRITE")
+	}
+	d.touch(t.name)
+	return d.within(func(exec executor) error {
+		// At this level, an update waits only for the rows that it changes.
+		if err := exec(append(drops, "SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED")...); err != nil {
+			return err
+		}
+		return cmp.Or(move(exec, t, shifts), define(exec, triggers))
+	})
+}
+
+// move applies all shifts at once, since a constraint may compare their columns, or else each that it can.
+func move(exec executor, t table, shifts []shift) error {
+	var assignments []string
+	for _, c := range t.columns {
+		if i := slices.IndexFunc(shifts, func(s shift) bool { return s.column == c }); i >= 0 {
+			assignments = append(assignments, shifts[i].assignment)
+		} else if c.followsUpdates {
+			assignments = append(assignments, quoteName(c.name)+" = "+quoteName(c.name))
+		}
+	}
+	err := exec(fmt.Sprintf("UPDATE %s SET %s WHERE %s", quoteName(t.name), strings.Join(assignments, ", "), anyApplies(shifts)))
+	if !hasCode(err, errDuplicate, errCheckOfMySQL, errCheckOfMariaDB, errNoPartition, errDeadlock) {
+		return err
+	}
+	for i := 0; i < len(shifts) && len(shifts) > 1; i++ {
+		if err := move(exec, t, shifts[i:i+1]); err != nil {
+			return err
+		}
+	}
+	return nil
+}
