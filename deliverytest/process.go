@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"strings"
 	"sync"
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/engine"
@@ -62,8 +61,9 @@ func (p *Process) Publish(topic string, body any) error {
 // server: an outage at "redis SETNX" also fails "redis DEL".
 func (p *Process) Step(name string, call func() error) error {
 	p.sources.AddCall(name)
-	server, _, _ := strings.Cut(name, " ")
-	return p.process.Wrap(op.Operation{Server: server, Name: name, Text: name}, call)
+	o := op.Operation{Kind: op.Wrapped, Name: op.NameOf(name), Text: name}
+	o.Server = o.Name.Verb
+	return p.process.Wrap(o, call)
 }
 
 // Serve lets handler answer the HTTP requests to another service. Call it in Start. It returns

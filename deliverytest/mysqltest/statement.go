@@ -60,7 +60,7 @@ func (s script) describe() op.Operation {
 	}
 	described := statement.Describe(s.text(), code)
 	if described.Kind == op.Begin {
-		described.Name = "BEGIN" // as it is on PostgreSQL
+		described.Name = op.Name{Verb: "BEGIN"} // as it is on PostgreSQL
 	} else if len(parts) == 1 && parts[0].verb() == "REPLACE" {
 		described.Kind = op.Write
 	}

@@ -30,7 +30,7 @@ func TestDescribe(t *testing.T) {
 		{"/*!40101 SET NAMES utf8mb4 */", "", op.Housekeeping},
 		{"SET TRANSACTION ISOLATION LEVEL READ COMMITTED", "", op.Housekeeping},
 	} {
-		if got := describe(c.sql); got.Name != c.name || got.Kind != c.kind {
+		if got := describe(c.sql); got.Name.String() != c.name || got.Kind != c.kind {
 			t.Errorf("%q is named %q and of the kind %d, want %q and %d", c.sql, got.Name, got.Kind, c.name, c.kind)
 		}
 	}

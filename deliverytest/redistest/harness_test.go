@@ -154,7 +154,7 @@ func (g *gate) each(describe func(op.Operation, op.Response) string) string {
 
 func nameAndRows(o op.Operation, response op.Response) string {
 	if o.Kind == op.Write && o.Autocommits && o.IsAtomic {
-		return o.Name + " writes " + strconv.Itoa(response.Rows)
+		return o.Name.String() + " writes " + strconv.Itoa(response.Rows)
 	}
-	return o.Name + " " + strconv.Itoa(response.Rows)
+	return o.Name.String() + " " + strconv.Itoa(response.Rows)
 }

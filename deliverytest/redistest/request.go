@@ -69,15 +69,15 @@ func (r request) step(n *naming) op.Operation {
 			shapes = append(shapes, c.describe(n.family))
 		}
 	}
-	o := op.Operation{Kind: op.Query, Name: "EXEC"}
+	o := op.Operation{Kind: op.Query, Name: op.Name{Verb: "EXEC"}}
 	if r.isTx {
 		texts, shapes = slices.Concat([]string{"MULTI"}, texts, []string{"EXEC"}), append(slices.Compact(shapes), "EXEC")
 	} else {
-		o.Name = r.commands[0].plainVerb()
+		o.Name.Verb = r.commands[0].plainVerb()
 	}
 	o.Text, o.Shape = state.Short(strings.Join(texts, "; ")), strings.Join(shapes, "; ")
 	if keys := r.keys(); len(keys) > 0 {
-		o.Name += " " + n.family(keys[0])
+		o.Name.Target = n.family(keys[0])
 	}
 	if r.role() == write {
 		o.Kind, o.Autocommits, o.IsAtomic = op.Write, true, true

@@ -94,7 +94,7 @@ func TestTextsHaveNoValues(t *testing.T) {
 
 func TestFailureKeepsTheConnection(t *testing.T) {
 	p := newProcess(t, newServer(t), func(o op.Operation) op.Verdict {
-		if strings.HasSuffix(o.Name, " bad") {
+		if o.Name.Target == "bad" {
 			return op.Fail
 		}
 		return op.Pass

@@ -130,8 +130,7 @@ func (t *Test) checkEffect(i int) error {
 	}
 	isWork := func(d state.Difference) bool { return !state.IsInbox(d.Source) }
 	writesBesideInbox := func(o op.Operation) bool {
-		verb, table := o.VerbAndTable()
-		return slices.Contains([]string{"INSERT", "UPDATE", "DELETE"}, verb) && !state.IsInbox(table)
+		return o.IsStatement() && slices.Contains([]string{"INSERT", "UPDATE", "DELETE"}, o.Name.Verb) && !state.IsInbox(o.Table())
 	}
 	what := ""
 	switch {

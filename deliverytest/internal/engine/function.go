@@ -223,7 +223,7 @@ func (f function) deliverOnce() (ref faultFreeRun, err error) {
 		})
 		last := len(ends) - 1
 		ref.snapshots, ref.Works = append(ref.snapshots, now), append(ref.Works, plan.Work{
-			Handler: w.Routed(len(w.Operations)), Relay: relay.Routed(ends[last]), FirstRound: relay.Routed(ends[min(1, last)]), Acks: []string{op.Acknowledgement},
+			Handler: w.Routed(len(w.Operations)), Relay: relay.Routed(ends[last]), FirstRound: relay.Routed(ends[min(1, last)]), Acks: []op.ID{op.Acknowledgement.First()},
 		})
 	}
 	switch {

@@ -50,7 +50,7 @@ func (g gate) Note(text string) {
 
 func (g gate) Requeued(r op.Requeue) {
 	g.run.locked(func() {
-		g.crashingAt = "" // the steps of the next delivery are no repeats, and it comes sooner than it would
+		g.crashingAt = op.Name{} // the steps of the next delivery are no repeats, and it comes sooner than it would
 		g.run.fault.Requeued(r, time.Now())
 	})
 }
@@ -65,13 +65,8 @@ func (r *run) actor(p *Process) *Process {
 
 func (r *run) acknowledge(p *Process, o op.Operation) op.Verdict {
 	p.Acknowledges(time.Now())
-	switch own := o.Message.Topic; {
-	case own != "":
-		o.Name = op.Acknowledgement + " of " + own
-	case p.work != nil && p.work.Delivery == nil: // the plain name is that of the answer to the request
-		o.Name = op.Acknowledgement + " of an event"
-	default:
-		o.Name = op.Acknowledgement
+	if isRequest := p.work != nil && p.work.Delivery == nil; isRequest && o.Name == op.Acknowledgement {
+		o.Name.Target = "an event" // the plain name belongs to the response to the request
 	}
 	return r.admit(p, o).Before
 }
@@ -108,14 +103,14 @@ func (r *run) publish(through *Process, o op.Operation) (op.Verdict, op.After) {
 
 // call decides about a request by HTTP, or about its answer. As with a statement, a program may make it as it starts, or while it is idle.
 func (r *run) call(through *Process, o op.Operation) (op.Verdict, op.After) {
-	m := o.Message
-	if r.learnSecrets(o.Secrets); r.Ignores(state.CallPrefix+m.Topic, "") {
+	request := op.Name{Verb: o.Name.Verb, Target: o.Name.Target}.String()
+	if r.learnSecrets(o.HTTP.Secrets); r.Ignores(state.CallPrefix+request, "") {
 		return op.Pass, op.Unchanged
 	}
 	q, effect := r.system.statement(through, o)
 	p := r.actor(through)
 	if q.IsBackground && o.Kind == op.HTTPWrite {
-		r.giveUpLocked(judge.Misuse, fmt.Sprintf("the program also sends %s while it is idle, so no two runs end alike. Add to Ignore: %q", o.Name, state.CallPrefix+m.Topic))
+		r.giveUpLocked(judge.Misuse, fmt.Sprintf("the program also sends %s while it is idle, so no two runs end alike. Add to Ignore: %q", o.Name, state.CallPrefix+request))
 	}
 	isWork := p.work != nil && !q.IsOfStart
 	if p.work == nil && !q.IsBackground && r.watch.Learner != nil && o.Kind != op.HTTPResponse { // its answer may keep the program from starting
@@ -132,9 +127,9 @@ func (r *run) call(through *Process, o op.Operation) (op.Verdict, op.After) {
 		}
 		switch {
 		case response.Outcome == op.Stored:
-			r.requests = state.AddRequest(r.requests, state.Request{Name: m.Topic, Resource: m.Key, Row: state.RequestRow(m.Headers, m.Body), Volatile: o.Volatile})
+			r.requests = state.AddRequest(r.requests, state.Request{Name: request, Resource: o.HTTP.Resource, Row: state.RequestRow(o.HTTP.Params, o.HTTP.Body), Volatile: o.HTTP.Volatile})
 		case response.Outcome == op.KeyReused && r.watch.Mode == idle.FaultFree:
-			r.giveUpLocked(judge.Misuse, "two different requests of "+o.Name+" have the same idempotency key, so the second has no effect")
+			r.giveUpLocked(judge.Misuse, "two different requests of "+request+" have the same idempotency key, so the second has no effect")
 		}
 		return effect.After
 	}
@@ -214,7 +209,7 @@ func (r *run) admitWork(p *Process, w *work, o op.Operation) fault.Kind {
 	now := time.Now()
 	// A client may time out while its step hangs, and try again. If that got through, the crash would come after the step.
 	// One that comes at once is no repeat, but works beside the other.
-	if p.crashingAt != "" && o.Name == p.crashingAt && now.Sub(p.crashingSince) > idle.Reaction {
+	if p.crashingAt != (op.Name{}) && o.Name == p.crashingAt && now.Sub(p.crashingSince) > idle.Reaction {
 		r.trace.Operation(p.name, o.Text, "HANGS too")
 		r.sleepWhile(p, func() bool { return true })
 		return cut

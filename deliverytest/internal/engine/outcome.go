@@ -52,7 +52,7 @@ func (t *Test) execute(scenario *plan.Scenario, share int) *execution {
 	switch {
 	case err != nil, r.fault.Kind == nil, r.fault.IsReached():
 	case r.fault.IsOptional:
-		o.LacksOperation = r.fault.Operation != ""
+		o.LacksOperation = !r.fault.Operation.IsZero()
 	default:
 		o.Err = &judge.Problem{Kind: judge.Unreached, Text: r.fault.Missed()}
 	}
@@ -123,9 +123,9 @@ func (t *Test) findInboxes() (tables []string) {
 		return nil
 	}
 	for _, o := range works[1].Operations {
-		if verb, table := o.VerbAndTable(); state.IsInbox(table) {
+		if table := o.Table(); state.IsInbox(table) {
 			tables = append(tables, state.TableNamed(table, t.FinalState()))
-		} else if o.IsOutgoing() || verb != "SELECT" && table != "" {
+		} else if o.IsOutgoing() || o.Name.Verb != "SELECT" && table != "" {
 			tables = nil
 		}
 	}

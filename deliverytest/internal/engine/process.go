@@ -43,7 +43,7 @@ type Process struct {
 	lostConfirmation bool
 	signalled        time.Time
 	// crashingAt is the name of the step that hangs until it crashes, and doomedAt the time at which that has come.
-	crashingAt    string
+	crashingAt    op.Name
 	crashingSince time.Time
 
 	// Only a program has these. ports holds those on which its commands serve, and

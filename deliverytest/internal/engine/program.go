@@ -95,7 +95,7 @@ func (g *program) hang(p *Process, o op.Operation) {
 	}
 	w.Progress, deadline = time.Now().Add(d+w.Patience()), time.Now().Add(w.Patience())
 	// An acknowledgement that is known to come early is waited for, however slow the machine is.
-	isExpected := w.IsUnacknowledged && slices.Contains(g.faultFree.Works[g.fault.Message].Acks, op.Acknowledgement)
+	isExpected := w.IsUnacknowledged && slices.Contains(g.faultFree.Works[g.fault.Message].Acks, op.Acknowledgement.First())
 	g.sleepWhile(p, func() bool {
 		return isExpected && p.work.Counts[op.Acknowledgement] == 0 && time.Now().Before(deadline)
 	})
@@ -153,7 +153,7 @@ func (g *program) recordResponse(p *Process, w *work, err error) error {
 		g.trace.Event(p.name, "answers with the error: "+state.Short(err.Error()), "")
 	case w.Delivery == nil: // it was a request
 		effect := g.admit(p, op.Operation{Kind: op.Ack, Name: op.Acknowledgement, Text: "answers with a success"})
-		if effect.Before == op.Cut && g.fault.Operation == op.Acknowledgement {
+		if effect.Before == op.Cut && g.fault.Operation == op.Acknowledgement.First() {
 			return errEnded
 		}
 	}
@@ -166,7 +166,7 @@ func (g *program) sendDuringFault(p *Process, message int) error {
 		g.mu.Lock()
 		defer g.mu.Unlock()
 		if !g.fault.IsReached() {
-			return "make the step " + g.fault.Operation, nil
+			return "make the step " + g.fault.Operation.String(), nil
 		}
 		g.gets(p, message)
 		return "", nil

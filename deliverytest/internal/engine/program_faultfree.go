@@ -187,7 +187,7 @@ func (r *run) awaitRelay(ref faultFreeRun) error {
 	handlers, _ := ref.Operations()
 	outbox, hasPoll, why := "", false, ""
 	for _, o := range handlers {
-		if verb, table := o.VerbAndTable(); verb == "INSERT" && state.IsOutbox(table) && !r.Ignores(table, "") {
+		if table := o.Table(); o.Name.Verb == "INSERT" && state.IsOutbox(table) && !r.Ignores(table, "") {
 			outbox = table
 		}
 	}

@@ -7,27 +7,28 @@ import (
 	"time"
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op/optest"
 )
 
 var (
-	insert = op.Operation{Kind: op.Write, Server: "db", Name: "INSERT a", Autocommits: true}
-	update = op.Operation{Kind: op.Write, Server: "db", Name: "UPDATE b"}
-	poll   = op.Operation{Kind: op.Poll, Server: "db", Name: "poll SELECT outbox"}
+	insert = op.Operation{Kind: op.Write, Server: "db", Name: optest.Name("INSERT a"), Autocommits: true}
+	update = op.Operation{Kind: op.Write, Server: "db", Name: optest.Name("UPDATE b")}
+	poll   = op.Operation{Kind: op.Poll, Server: "db", Name: optest.Name("poll SELECT outbox")}
 	ack    = op.Operation{Kind: op.Ack, Name: op.Acknowledgement}
 
-	publish     = op.Operation{Kind: op.Publish, Server: "broker", Name: "publish t"}
-	unconfirmed = op.Operation{Kind: op.Publish, Server: "broker", Name: "publish u", Risk: op.Unconfirmed}
-	transient   = op.Operation{Kind: op.Publish, Server: "broker", Name: "publish v", Risk: op.Transient}
-	unrouted    = op.Operation{Kind: op.Publish, Server: "broker", Name: "publish w", IsUnrouted: true}
+	publish     = op.Operation{Kind: op.Publish, Server: "broker", Name: optest.Name("publish t")}
+	unconfirmed = op.Operation{Kind: op.Publish, Server: "broker", Name: optest.Name("publish u"), Risk: op.Unconfirmed}
+	transient   = op.Operation{Kind: op.Publish, Server: "broker", Name: optest.Name("publish v"), Risk: op.Transient}
+	unrouted    = op.Operation{Kind: op.Publish, Server: "broker", Name: optest.Name("publish w"), IsUnrouted: true}
 
-	fetch = op.Operation{Kind: op.HTTPRead, Server: "host", Name: "GET host"}
-	send  = op.Operation{Kind: op.HTTPWrite, Server: "host", Name: "POST host"}
-	reply = op.Operation{Kind: op.HTTPResponse, Server: "host", Name: "answer to POST host"}
+	fetch = op.Operation{Kind: op.HTTPRead, Server: "host", Name: optest.Name("GET host")}
+	send  = op.Operation{Kind: op.HTTPWrite, Server: "host", Name: optest.Name("POST host")}
+	reply = op.Operation{Kind: op.HTTPResponse, Server: "host", Name: optest.Name("answer to POST host")}
 )
 
 // TestTable says which steps each row fits. Users store its name.
 func TestTable(t *testing.T) {
-	second := op.Operation{Kind: op.Write, Name: "UPDATE c", MayLoseTx: true}
+	second := op.Operation{Kind: op.Write, Name: optest.Name("UPDATE c"), MayLoseTx: true}
 	steps := []op.Operation{second, insert, poll, publish, unconfirmed, transient, unrouted, fetch, send, reply}
 	want := map[string][]op.Operation{
 		"crash":           {second, insert, publish, unconfirmed, transient, unrouted, fetch, send, reply},
@@ -63,19 +64,19 @@ func TestMeet(t *testing.T) {
 		want string
 	}{
 		{"no fault", Fault{}, []op.Operation{insert, ack}, "ok ok"},
-		{"another message", Fault{Kind: Crash, Message: 1, Operation: "INSERT a"}, []op.Operation{insert}, "ok"},
-		{"a repeated step", Fault{Kind: Crash, Operation: "INSERT a (2)"}, []op.Operation{insert, insert}, "ok crash injected"},
-		{"a pause", Fault{Kind: Pause, Operation: "INSERT a"}, []op.Operation{insert, update}, "paused ok"},
-		{"a retry", Fault{Kind: Failure, Operation: "INSERT a"}, []op.Operation{insert, insert, ack}, "fails ok ok injected sequel"},
-		{"an ignored error", Fault{Kind: Failure, Operation: "INSERT a"}, []op.Operation{insert, publish, ack}, "fails ok ok injected swallowed"},
-		{"an ignored answer", Fault{Kind: AmbiguousFailure, Operation: "INSERT a"}, []op.Operation{insert, ack}, "late ok injected swallowed"},
-		{"a loss is no error", Fault{Kind: NoConfirmation, Operation: "publish u"}, []op.Operation{unconfirmed, ack}, "lost ok injected"},
-		{"the error of a relay", Fault{Kind: Failure, Operation: "publish t"}, []op.Operation{poll, publish, ack}, "ok fails ok injected relay"},
-		{"an outage of one server", Fault{Kind: Outage, Operation: "INSERT a"}, []op.Operation{insert, publish, update}, "ends ok fails injected sequel down"},
-		{"the end of an outage", Fault{Kind: Outage, Operation: "INSERT a"}, []op.Operation{insert, update, insert, insert, insert}, "ends fails fails fails ok injected sequel"},
-		{"a woken relay", Fault{Kind: Crash, Operation: "publish t (2)", FailsFirst: "publish t"}, []op.Operation{publish, insert, publish}, "fails ok crash injected"},
-		{"another first step", Fault{Kind: Failure, Operation: "SELECT a", IsAtFirst: true}, []op.Operation{unconfirmed, insert, insert}, "ok fails ok injected sequel"},
-		{"an outage without answers", Fault{Kind: Outage, Operation: "publish t"}, []op.Operation{publish, unconfirmed}, "fails lost injected sequel down"},
+		{"another message", Fault{Kind: Crash, Message: 1, Operation: optest.ID("INSERT a")}, []op.Operation{insert}, "ok"},
+		{"a repeated step", Fault{Kind: Crash, Operation: optest.ID("INSERT a (2)")}, []op.Operation{insert, insert}, "ok crash injected"},
+		{"a pause", Fault{Kind: Pause, Operation: optest.ID("INSERT a")}, []op.Operation{insert, update}, "paused ok"},
+		{"a retry", Fault{Kind: Failure, Operation: optest.ID("INSERT a")}, []op.Operation{insert, insert, ack}, "fails ok ok injected sequel"},
+		{"an ignored error", Fault{Kind: Failure, Operation: optest.ID("INSERT a")}, []op.Operation{insert, publish, ack}, "fails ok ok injected swallowed"},
+		{"an ignored answer", Fault{Kind: AmbiguousFailure, Operation: optest.ID("INSERT a")}, []op.Operation{insert, ack}, "late ok injected swallowed"},
+		{"a loss is no error", Fault{Kind: NoConfirmation, Operation: optest.ID("publish u")}, []op.Operation{unconfirmed, ack}, "lost ok injected"},
+		{"the error of a relay", Fault{Kind: Failure, Operation: optest.ID("publish t")}, []op.Operation{poll, publish, ack}, "ok fails ok injected relay"},
+		{"an outage of one server", Fault{Kind: Outage, Operation: optest.ID("INSERT a")}, []op.Operation{insert, publish, update}, "ends ok fails injected sequel down"},
+		{"the end of an outage", Fault{Kind: Outage, Operation: optest.ID("INSERT a")}, []op.Operation{insert, update, insert, insert, insert}, "ends fails fails fails ok injected sequel"},
+		{"a woken relay", Fault{Kind: Crash, Operation: optest.ID("publish t (2)"), FailsFirst: optest.ID("publish t")}, []op.Operation{publish, insert, publish}, "fails ok crash injected"},
+		{"another first step", Fault{Kind: Failure, Operation: optest.ID("SELECT a"), IsAtFirst: true}, []op.Operation{unconfirmed, insert, insert}, "ok fails ok injected sequel"},
+		{"an outage without answers", Fault{Kind: Outage, Operation: optest.ID("publish t")}, []op.Operation{publish, unconfirmed}, "fails lost injected sequel down"},
 	} {
 		f, w := &State{Fault: test.fault, Attempts: 3}, op.NewWork(0, false)
 		var got []string
@@ -94,7 +95,7 @@ func TestMeet(t *testing.T) {
 }
 
 func TestOutageStaysInItsWork(t *testing.T) {
-	f, w, start := &State{Fault: Fault{Kind: Outage, Operation: "INSERT a"}, Attempts: 9}, op.NewWork(0, false), time.Unix(100, 0)
+	f, w, start := &State{Fault: Fault{Kind: Outage, Operation: optest.ID("INSERT a")}, Attempts: 9}, op.NewWork(0, false), time.Unix(100, 0)
 	for _, seconds := range []time.Duration{0, 1, 5, 7} {
 		f.Meet(w, insert, start.Add(seconds*time.Second))
 	}
@@ -125,7 +126,7 @@ func TestOutageUsesUpDeliveries(t *testing.T) {
 		{"no limit", each(ms), 99, 0, 3, false},
 		{"high limit", each(ms), 99, 1 << 30, 3, false},
 	} {
-		f, w, now := &State{Fault: Fault{Kind: Outage, Operation: "INSERT a"}, Attempts: 3}, op.NewWork(0, false), time.Unix(100, 0)
+		f, w, now := &State{Fault: Fault{Kind: Outage, Operation: optest.ID("INSERT a")}, Attempts: 3}, op.NewWork(0, false), time.Unix(100, 0)
 		for effect := f.Meet(w, insert, now); effect.GivesError(); effect = f.Meet(w, insert, now) {
 			if f.Failures.Max() <= test.requeues {
 				f.Requeued(op.Requeue{Limit: test.limit}, now)
@@ -140,7 +141,7 @@ func TestOutageUsesUpDeliveries(t *testing.T) {
 
 func TestOutageOutlastsRetriesInEachDelivery(t *testing.T) {
 	const tries, limit = 5, 10
-	f, w, now := &State{Fault: Fault{Kind: Outage, Operation: "INSERT a"}, Attempts: tries + 1}, op.NewWork(0, false), time.Unix(100, 0)
+	f, w, now := &State{Fault: Fault{Kind: Outage, Operation: optest.ID("INSERT a")}, Attempts: tries + 1}, op.NewWork(0, false), time.Unix(100, 0)
 	for effect := f.Meet(w, insert, now); effect.GivesError(); effect = f.Meet(w, insert, now) {
 		if f.Failures.Max()%tries == 0 {
 			f.Requeued(op.Requeue{Limit: limit}, now)
@@ -152,18 +153,18 @@ func TestOutageOutlastsRetriesInEachDelivery(t *testing.T) {
 }
 
 func TestMeetPoll(t *testing.T) {
-	f, w := &State{Fault: Fault{Kind: Failure, Operation: poll.Name}}, op.NewWork(0, false)
-	if got := []op.Verdict{f.MeetPoll(w, "poll other").Before, f.MeetPoll(w, poll.Name).Before, f.MeetPoll(w, poll.Name).Before}; !slices.Equal(got, []op.Verdict{op.Pass, op.Fail, op.Pass}) {
+	f, w := &State{Fault: Fault{Kind: Failure, Operation: poll.Name.First()}}, op.NewWork(0, false)
+	if got := []op.Verdict{f.MeetPoll(w, optest.Name("poll other")).Before, f.MeetPoll(w, poll.Name).Before, f.MeetPoll(w, poll.Name).Before}; !slices.Equal(got, []op.Verdict{op.Pass, op.Fail, op.Pass}) {
 		t.Errorf("got %v", got)
 	}
 }
 
 func TestMeetReturn(t *testing.T) {
-	f, w := &State{Fault: Fault{Kind: Crash, Operation: op.Acknowledgement}}, op.NewWork(0, false)
+	f, w := &State{Fault: Fault{Kind: Crash, Operation: op.Acknowledgement.First()}}, op.NewWork(0, false)
 	if !f.MeetReturn(w) || f.MeetReturn(w) {
 		t.Error("only the first return should crash")
 	}
-	f = &State{Fault: Fault{Kind: Failure, Operation: insert.Name}}
+	f = &State{Fault: Fault{Kind: Failure, Operation: insert.Name.First()}}
 	if f.Meet(w, insert, time.Time{}); f.MeetReturn(w) || !f.IsSwallowed() {
 		t.Error("nil after an error should count as swallowed")
 	}

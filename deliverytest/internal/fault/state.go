@@ -11,7 +11,7 @@ import (
 type Fault struct {
 	Kind      *Kind
 	Message   int
-	Operation string
+	Operation op.ID
 	// AwaitsNextMessage is set if the step hangs until the next message has been sent.
 	AwaitsNextMessage bool
 	// IsOptional is set if the run may lack the step, since no undisturbed run has shown what a service does in its situation.
@@ -19,7 +19,7 @@ type Fault struct {
 	// IsAtFirst is set if the first step with an answer takes the place of Step, since a batch may have other steps than one message.
 	IsAtFirst bool
 	// FailsFirst, if set, is an earlier step that fails once, so that a relay has work.
-	FailsFirst string
+	FailsFirst op.ID
 	// Lock is the one that a [Lapse] takes from the process.
 	Lock string
 }
@@ -60,15 +60,15 @@ type State struct {
 
 // Meet adds s to w, and returns what happens to it. That is the zero Kind for most steps.
 func (f *State) Meet(w *op.Work, o op.Operation, now time.Time) (effect Kind) {
-	name := w.Add(o)
+	id := w.Add(o)
 	if f.IsAtFirst && f.Awaits(w) && o.Kind != op.Ack && hasResponse(o) {
-		f.Operation = name
+		f.Operation = id
 	}
 	switch {
-	case name == f.FailsFirst && f.Awaits(w) && !f.HasFailedFirst:
+	case id == f.FailsFirst && f.Awaits(w) && !f.HasFailedFirst:
 		f.HasFailedFirst = true
 		return *Failure
-	case f.reaches(w, name):
+	case f.reaches(w, id):
 		// Only the first refusal ends a session. Drivers repeat a statement by themselves on a dead one, which would count as an attempt.
 		if f.server, effect = o.Server, *f.Kind; effect.Then == KeepFailing && o.IsStatement() {
 			effect.Before, effect.Remark, f.isSessionLost = op.Down, "FAILS, and its session ends", true
@@ -86,14 +86,14 @@ func (f *State) Meet(w *op.Work, o op.Operation, now time.Time) (effect Kind) {
 		f.recordFailure(o, now)
 	}
 	if o.Name == op.Acknowledgement && w.Counts[o.Name] == 1 && f.work == w {
-		f.isAcknowledged = f.Failures != nil && !f.IsInRelay && w.Counts[f.Operation] == 1 // a handler's step has failed, and was not made again
+		f.isAcknowledged = f.Failures != nil && !f.IsInRelay && f.Operation.Occurrence == 1 && w.Counts[f.Operation.Name] == 1 // a handler's step has failed, and was not made again
 	}
 	return effect
 }
 
 // MeetPoll returns what happens to a round of a poll, which is no step unless it finds work.
-func (f *State) MeetPoll(w *op.Work, name string) Kind {
-	if f.reaches(w, name) {
+func (f *State) MeetPoll(w *op.Work, name op.Name) Kind {
+	if f.reaches(w, name.First()) {
 		return *f.Kind
 	}
 	return Kind{}
@@ -102,12 +102,12 @@ func (f *State) MeetPoll(w *op.Work, name string) Kind {
 // MeetReturn is told that a function has returned nil for w. It reports whether the process crashes there.
 func (f *State) MeetReturn(w *op.Work) (crashes bool) {
 	f.isAcknowledged = f.isAcknowledged || f.IsInjected() && f.work == w
-	return f.reaches(w, op.Acknowledgement)
+	return f.reaches(w, op.Acknowledgement.First())
 }
 
 // reaches reports whether the named step of w is the one for f, and records that.
-func (f *State) reaches(w *op.Work, name string) bool {
-	if !f.Awaits(w) || f.Operation != name {
+func (f *State) reaches(w *op.Work, id op.ID) bool {
+	if !f.Awaits(w) || f.Operation != id {
 		return false
 	}
 	f.Phase, f.work, f.IsInRelay = Active, w, w.HasPolled()

@@ -7,6 +7,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/fault"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op/optest"
 )
 
 const (
@@ -65,7 +66,7 @@ func (p *process) gets() {
 func (p *process) sends(name string) Request {
 	verb, _, _ := strings.Cut(name, " ")
 	kinds := map[string]op.Kind{"SELECT": op.Query, "INSERT": op.Write, "UPDATE": op.Write, "BEGIN": op.Begin, "COMMIT": op.Commit, "publish": op.Publish}
-	return p.Sends(op.Operation{Kind: kinds[verb], Name: name, Text: name, Shape: name}, p.now)
+	return p.Sends(op.Operation{Kind: kinds[verb], Name: optest.Name(name), Text: name, Shape: name}, p.now)
 }
 
 // does makes a step that returns or changes the given number of rows.
@@ -116,7 +117,7 @@ func TestOpenClaim(t *testing.T) {
 	p.does("COMMIT", 0)
 	p.does(poll, 0)
 	p.rests()
-	if len(p.Work.Operations) != 1 || p.Work.Operations[0].Name != "poll SELECT jobs" {
+	if len(p.Work.Operations) != 1 || p.Work.Operations[0].Name.String() != "poll SELECT jobs" {
 		t.Errorf("the steps are %+v", p.Work.Operations)
 	}
 }
@@ -171,7 +172,7 @@ func TestQuiet(t *testing.T) {
 		{name: "after one, with the usual result", watch: Watch{IsUnacknowledged: true, Mode: Replay}, want: Reaction},
 	} {
 		w, now := &test.watch, time.Unix(1000, 0)
-		w.Profile, w.Fault, w.Timeout = &Profile{lag: test.lag}, &fault.State{Fault: fault.Fault{Kind: test.fault, Message: test.message, Operation: "a"}}, timeout
+		w.Profile, w.Fault, w.Timeout = &Profile{lag: test.lag}, &fault.State{Fault: fault.Fault{Kind: test.fault, Message: test.message, Operation: optest.ID("a")}}, timeout
 		p := w.NewTracker()
 		p.Work = op.NewWork(0, false)
 		if p.Acts(now); p.BecomesIdle(1, p.Quiet(), now.Add(test.want-1)) || !p.BecomesIdle(1, p.Quiet(), now.Add(test.want)) {
@@ -195,7 +196,7 @@ func TestSteps(t *testing.T) {
 	do := func(names ...string) {
 		for _, name := range names {
 			if q := p.does(name, 0); q.IsWork {
-				got = append(got, q.Name)
+				got = append(got, q.Name.String())
 			}
 		}
 	}
@@ -231,12 +232,12 @@ func TestPollsWithoutWork(t *testing.T) {
 		usage              usage
 		isAwaited, isRelay bool
 	}{
-		{usage{name: "SELECT a", count: 2, period: time.Second}, true, false},
-		{usage{name: "SELECT a", count: 2, period: time.Minute}, false, false},
-		{usage{name: "SELECT a", count: 1}, false, false},
-		{usage{name: "SELECT outbox", count: 2, period: time.Minute}, true, true},
-		{usage{name: "DELETE outbox", count: 2, period: time.Minute}, false, false},
-		{usage{name: "DELETE outbox", count: 2, period: time.Second}, true, false},
+		{usage{name: optest.Name("SELECT a"), count: 2, period: time.Second}, true, false},
+		{usage{name: optest.Name("SELECT a"), count: 2, period: time.Minute}, false, false},
+		{usage{name: optest.Name("SELECT a"), count: 1}, false, false},
+		{usage{name: optest.Name("SELECT outbox"), count: 2, period: time.Minute}, true, true},
+		{usage{name: optest.Name("DELETE outbox"), count: 2, period: time.Minute}, false, false},
+		{usage{name: optest.Name("DELETE outbox"), count: 2, period: time.Second}, true, false},
 	} {
 		test.usage.role = background
 		if h := (&Profile{shapes: map[string]usage{"": test.usage}}); h.HasPoll() != test.isAwaited || h.MayRelay() != test.isRelay {
@@ -354,7 +355,7 @@ func TestHurry(t *testing.T) {
 	p.watch.Fault.Kind, p.watch.Fault.Phase = fault.Crash, fault.Active
 	check(0, true, false)
 	check(time.Second, false, false)
-	p.Work.Counts[insert] = 4
+	p.Work.Counts[optest.Name(insert)] = 4
 	check(time.Second, true, true)
 	check(time.Minute, true, false)
 }

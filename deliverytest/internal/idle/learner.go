@@ -28,7 +28,7 @@ type Learner struct {
 	novelty     time.Time
 	isRepeating bool
 	// names holds those of the statements at the start.
-	names map[string]bool
+	names map[op.Name]bool
 	// skipped holds the routines that the run has once ended without.
 	skipped map[string]bool
 	// idleSince is the time of the last step before the run has last ended a message.
@@ -47,7 +47,7 @@ type LateWork struct {
 // Learn makes w learn, from the lasting part of its habits on. onLate is called for the first late work.
 func (w *Watch) Learn(now time.Time, onLate func()) {
 	w.Profile = w.Lasting()
-	w.Learner = &Learner{Profile: w.Profile, onLate: onLate, began: now, names: map[string]bool{}, skipped: map[string]bool{}}
+	w.Learner = &Learner{Profile: w.Profile, onLate: onLate, began: now, names: map[op.Name]bool{}, skipped: map[string]bool{}}
 }
 
 // sees records a publish or a statement.
@@ -84,7 +84,7 @@ func (l *Learner) sees(t *Tracker, o op.Operation, now time.Time) {
 		u.role = atStart
 	case t.Phase == Working:
 		u.role = inWork
-	case t.isAfterWork() && (u.role == inWork || state.IsOutbox(o.Name) && !l.HasPoll()):
+	case t.isAfterWork() && (u.role == inWork || state.IsOutbox(o.Name.Target) && !l.HasPoll()):
 		l.noteLate(o, now)
 	}
 	l.shapes[o.Shape] = u

@@ -23,7 +23,7 @@ const (
 
 // A usage is what is known of the statements with one shape.
 type usage struct {
-	name string
+	name op.Name
 	role role
 	// count is the number of times that it was made, and last the latest. period is the longest interval.
 	count  int
@@ -75,7 +75,7 @@ func (u usage) whenIdle() usage {
 
 // readsOutbox reports whether u is a loop that may find work in an outbox after a fault, and does not just clean it up.
 func (u usage) readsOutbox() bool {
-	return u.role == background && u.count > 1 && state.IsOutbox(u.name) && !strings.HasPrefix(u.name, "DELETE ")
+	return u.role == background && u.count > 1 && state.IsOutbox(u.name.Target) && u.name.Verb != "DELETE"
 }
 
 // Profile holds what the undisturbed runs have learned about a program.
@@ -132,7 +132,7 @@ func (h *Profile) HasPoll() bool { return len(h.polls()) > 0 }
 
 // IsPolled reports whether a relay finds its work in a table.
 func (h *Profile) IsPolled(table string) bool {
-	return h.has(func(u usage) bool { return u.isRelay() && strings.HasSuffix(u.name, " "+table) })
+	return h.has(func(u usage) bool { return u.isRelay() && u.name.Target == table })
 }
 
 // BackgroundQueries returns the statements that a program makes while it is idle.
@@ -153,7 +153,7 @@ func (h *Profile) polls() (shapes []string) {
 		case u.role != background:
 		case u.mayFindWork():
 			shapes = append(shapes, shape)
-		case u.isFrequent() && strings.HasPrefix(u.name, "DELETE "): // the result would depend on whether it has come
+		case u.isFrequent() && u.name.Verb == "DELETE": // the result would depend on whether it has come
 			shapes = append(shapes, shape)
 		case hasRelay: // the others check its health, or are parts of the same round
 		case u.isSlowPoll, u.readsOutbox(), u.isFrequent(): // it may find work after a fault

@@ -94,7 +94,11 @@ type Request struct {
 }
 
 // PollName returns the name of a routine as a step.
-func (q Request) PollName() string { return "poll " + q.Name }
+func (q Request) PollName() op.Name {
+	name := q.Name
+	name.IsPoll = true
+	return name
+}
 
 // Sends is told of each publish, and of each statement and request by HTTP of a program.
 func (t *Tracker) Sends(o op.Operation, now time.Time) Request {
@@ -107,7 +111,7 @@ func (t *Tracker) Sends(o op.Operation, now time.Time) Request {
 	case o.Kind == op.Publish:
 		q.IsWork = true
 	case o.IsTxControl():
-		q.Name, q.IsWork = o.Name+" after "+last, last != ""
+		q.Name.After, q.IsWork = last, last != ""
 	case t.Work == nil, role == background, role == atStart:
 		q.IsBackground = role == background
 	case role == unseen && t.watch.Learner != nil && t.Phase == Idle && o.IsStatement(): // the learner notices if it is work
@@ -147,7 +151,7 @@ func (t *Tracker) Receives(q Request, response op.Response, now time.Time) (hasF
 	case q.IsWork:
 		t.busy--
 		t.Acts(now)
-		tx.lastOperation = q.Name
+		tx.lastOperation = q.Name.String()
 	case response.HasFailed, !q.IsBackground:
 	case q.event == t.Events && (response.Rows == 0 || u.isRelay() && !u.showsWork(response)):
 		current := t.roundOf(q.Shape)
@@ -211,12 +215,12 @@ func (t *Tracker) AwaitedPoll(isBlocked bool, now time.Time) string {
 		case t.isThrough(shape):
 		case isFollower && !hasPolled && now.Sub(t.Last) > w.Patience(): // only the leader makes this poll
 		default:
-			return "repeat its poll " + w.shapes[shape].name
+			return "repeat its poll " + w.shapes[shape].name.String()
 		}
 	}
 	for _, u := range w.shapes { // it is not yet known whether this is a poll
 		if w.Learner != nil && u.role == background && u.count == 1 && now.Sub(u.last) < 2*ShortPeriod {
-			return "repeat " + u.name
+			return "repeat " + u.name.String()
 		}
 	}
 	return ""
@@ -238,7 +242,7 @@ func (t *Tracker) isThrough(shape string) bool {
 // Quiet returns how long a program must have been silent to be at rest.
 func (t *Tracker) Quiet() time.Duration {
 	switch w := t.watch; {
-	case w.Fault.Awaits(t.Work) && w.Fault.Operation != "" && !w.HoldsRelay: // a run that ends before its fault shows nothing
+	case w.Fault.Awaits(t.Work) && !w.Fault.Operation.IsZero() && !w.HoldsRelay: // a run that ends before its fault shows nothing
 		return w.Patience()
 	case w.IsUnacknowledged && w.Mode != Replay: // silence is the only sign that it is done
 		return w.Timeout/10 + 2*w.lag

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/fault"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op/optest"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/plan"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
@@ -21,7 +22,7 @@ type run struct {
 
 // at returns a run that has the named differences. One that ends with a sign is a number that is too high or too low.
 func at(check string, kind *fault.Kind, step string, differences ...string) run {
-	r := run{&plan.Scenario{Check: check, When: "WHEN", Fault: fault.Fault{Kind: kind, Operation: step}}, new(Outcome)}
+	r := run{&plan.Scenario{Check: check, When: "WHEN", Fault: fault.Fault{Kind: kind, Operation: optest.ID(step)}}, new(Outcome)}
 	for _, name := range differences {
 		d := state.Difference{Name: name, Text: name}
 		switch {

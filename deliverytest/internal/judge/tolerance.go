@@ -53,9 +53,9 @@ func (r Relay) maySendTwice(f *fault.State, topic string) bool {
 // Uses reports whether a statement of r is about a table, and has the given text.
 func (r Relay) Uses(table, text string) bool {
 	return slices.ContainsFunc(r.Operations, func(o op.Operation) bool {
-		_, own := o.VerbAndTable()
+		own := o.Table()
 		isSame := strings.EqualFold(strings.TrimPrefix(own, "public."), table) || own != "" && strings.HasSuffix(table, "."+own)
-		return isSame && strings.Contains(strings.ToLower(o.Name+o.Shape), strings.ToLower(text))
+		return isSame && strings.Contains(strings.ToLower(o.Name.Verb+" "+o.Shape), strings.ToLower(text))
 	})
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/fault"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op/optest"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
@@ -37,7 +38,7 @@ func TestAllowance(t *testing.T) {
 	}
 	steps := []op.Operation{
 		op.Publishing(op.Message{Topic: "t"}, op.NoRisk),
-		{Kind: op.Write, Name: "relay UPDATE outbox (2)", Shape: "UPDATE outbox SET tries = tries +"}, {Kind: op.Poll, Name: "DELETE inbox"},
+		{Kind: op.Write, Name: optest.Name("relay UPDATE outbox (2)"), Shape: "UPDATE outbox SET tries = tries +"}, {Kind: op.Poll, Name: optest.Name("DELETE inbox")},
 	}
 	concurrent := Relay{IsConcurrent: true, Operations: steps}
 	inRelay := Tolerance{Fault: after(fault.Crash, true), Relay: Relay{Operations: steps}}

@@ -67,7 +67,7 @@ const (
 // Acknowledge reports whether a process may give up a message. text says how, such as "rejects it".
 // own names the topic if the message is known to come from the service itself.
 func Acknowledge(g Gate, text, own string) bool {
-	verdict, _ := g.Before(Operation{Kind: Ack, Text: text, Message: Message{Topic: own}})
+	verdict, _ := g.Before(Operation{Kind: Ack, Name: Name{Verb: Acknowledgement.Verb, Target: own}, Text: text})
 	return verdict != Cut
 }
 

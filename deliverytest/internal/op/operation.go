@@ -4,11 +4,7 @@
 // own, which describes each request as a [Step], and asks a [Gate] what becomes of it.
 package op
 
-import (
-	"fmt"
-	"slices"
-	"strings"
-)
+import "slices"
 
 // A Kind says what a step does.
 type Kind int
@@ -31,14 +27,15 @@ const (
 	Poll // a relay finds work with it, which only the engine can tell
 )
 
-// Acknowledgement names the step after which a message does not come again.
-const Acknowledgement = "acknowledgement"
-
 // A Operation is a request that may meet a fault.
 type Operation struct {
 	Kind Kind
-	// Name is short and has no values, and Text is what the story shows. The gate sets Server.
-	Server, Name, Text string
+	// Name says what the operation does, without any values.
+	Name Name
+	// Text is what the trace shows, such as the whole SQL statement.
+	Text string
+	// Server names the backend, such as "the database". The gate sets it.
+	Server string
 
 	// Shape is the text of a statement without its values, and so is equal in each round of a poll.
 	Shape   string
@@ -54,16 +51,37 @@ type Operation struct {
 	Lock    string
 	Unlocks bool
 
-	// Message is what a publish sends. An Ack has a Topic if its message is known to come from the service itself.
-	// For HTTP, its Topic names the request, its Headers hold parts of the URL, and its Key is the resource that it replaces.
+	// Message is what a publish sends.
 	Message Message
 	Risk    Risk
-	// Secrets holds the values of a request that may be secret, and Volatile those of them that need not be the same next time.
-	Secrets, Volatile []string
+	// HTTP is what an HTTP request sends.
+	HTTP HTTPRequest
 
-	// A [Work] sets these: for a later step with the same name, and for a publish that none of the service's queues takes.
-	IsRepeat, IsUnrouted bool
+	// Phase is the phase of the operation's work. [Work.Add] sets it.
+	Phase Phase
+	// Occurrence counts the work's operations with the same name, from 1. [Work.Add] sets it.
+	Occurrence int
+	// IsUnrouted is true for a publish that none of the service's own queues takes.
+	// [Work.Routed] sets it.
+	IsUnrouted bool
 }
+
+// An HTTPRequest holds the data of a request to a stubbed HTTP API.
+type HTTPRequest struct {
+	// Params holds the variable parts of the URL, under keys such as "(path).2" and "(query).page".
+	Params map[string]string
+	// Body is the body, decompressed. A form has been converted to JSON.
+	Body []byte
+	// Resource is the URL that a PUT replaces or a DELETE removes. It is empty for other methods.
+	Resource string
+	// Secrets holds the values in the request that may be secret.
+	Secrets []string
+	// Volatile holds the secrets that a client may renew between two runs, such as access tokens.
+	Volatile []string
+}
+
+// ID returns the identity of o within its work.
+func (o Operation) ID() ID { return ID{Name: o.Name, Phase: o.Phase, Occurrence: o.Occurrence} }
 
 // IsStatement reports whether s goes to a database.
 func (o Operation) IsStatement() bool { return o.Kind >= Query }
@@ -81,16 +99,13 @@ func (o Operation) IsTxControl() bool {
 	return o.Kind == Begin || o.Kind == Commit || o.Kind == Rollback
 }
 
-// VerbAndTable returns the parts of the name of a statement. Both are empty for any other step.
-func (o Operation) VerbAndTable() (verb, table string) {
-	if o.IsStatement() {
-		verb, table, _ = strings.Cut(strings.TrimPrefix(strings.TrimPrefix(o.Name, "relay "), "poll "), " ")
-		table, _, _ = strings.Cut(table, " ")
+// Table returns the first table or key pattern that a statement names.
+// It returns "" for any other operation, and for a statement that begins or ends a transaction.
+func (o Operation) Table() string {
+	if !o.IsStatement() || o.IsTxControl() {
+		return ""
 	}
-	if o.IsTxControl() {
-		return verb, ""
-	}
-	return verb, table
+	return o.Name.Target
 }
 
 // Is returns a function that reports whether a step is of the given kind.
@@ -108,7 +123,8 @@ type Message struct {
 
 // Publishing returns the step that sends m.
 func Publishing(m Message, risk Risk) Operation {
-	return Operation{Kind: Publish, Name: "publish " + m.Topic, Text: "publish " + m.Topic, Message: m, Risk: risk}
+	name := Name{Verb: "publish", Target: m.Topic}
+	return Operation{Kind: Publish, Name: name, Text: name.String(), Message: m, Risk: risk}
 }
 
 // A Risk is a way in which a broker can lose a message that the publisher believes to be safe.
@@ -140,17 +156,15 @@ func NewWork(message int, isRelay bool) *Work {
 	return &Work{Message: message, IsRelay: isRelay, Counts: Counts{}, Unrouted: map[string]bool{}}
 }
 
-// Add records s, and returns its unique name. A fault finds its step by that
-// name rather than by a position, which depends on more of what has run before.
-func (w *Work) Add(o Operation) string {
-	if w.Counts[o.Name]++; w.Counts[o.Name] > 1 {
-		o.Name, o.IsRepeat = fmt.Sprintf("%s (%d)", o.Name, w.Counts[o.Name]), true
-	}
+// Add appends o to the work, and returns the ID that o has there.
+func (w *Work) Add(o Operation) ID {
+	w.Counts[o.Name]++
+	o.Occurrence = w.Counts[o.Name]
 	if w.IsRelay {
-		o.Name = "relay " + o.Name
+		o.Phase = Relaying
 	}
 	w.Operations = append(w.Operations, o)
-	return o.Name
+	return o.ID()
 }
 
 // HasPolled reports whether the steps of w now include those of a relay.
@@ -166,7 +180,7 @@ func (w *Work) Routed(n int) []Operation {
 }
 
 // Counts holds a number for each name of a step.
-type Counts map[string]int
+type Counts map[Name]int
 
 // Max returns the largest count, or 0.
 func (c Counts) Max() (n int) {

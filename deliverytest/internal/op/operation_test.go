@@ -10,7 +10,7 @@ import (
 
 // Users store these names in Accept.
 func TestNames(t *testing.T) {
-	publish, insert := Publishing(Message{Topic: "orders"}, NoRisk), Operation{Kind: Write, Name: "INSERT a"}
+	publish, insert := Publishing(Message{Topic: "orders"}, NoRisk), Operation{Kind: Write, Name: NameOf("INSERT a")}
 	for _, test := range []struct {
 		isRelay bool
 		want    []string
@@ -19,10 +19,10 @@ func TestNames(t *testing.T) {
 		{true, []string{"relay INSERT a", "relay publish orders", "relay INSERT a (2)", "relay INSERT a (3)"}},
 	} {
 		w := NewWork(0, test.isRelay)
-		if got := []string{w.Add(insert), w.Add(publish), w.Add(insert), w.Add(insert)}; !slices.Equal(got, test.want) {
+		if got := []string{w.Add(insert).String(), w.Add(publish).String(), w.Add(insert).String(), w.Add(insert).String()}; !slices.Equal(got, test.want) {
 			t.Errorf("got %q, want %q", got, test.want)
 		}
-		if w.Counts.Max() != 3 || w.Operations[0].IsRepeat || !w.Operations[2].IsRepeat || w.HasPolled() != test.isRelay {
+		if w.Counts.Max() != 3 || w.Operations[0].Occurrence != 1 || w.Operations[2].Occurrence != 2 || w.HasPolled() != test.isRelay {
 			t.Errorf("got %+v", w)
 		}
 	}
@@ -39,15 +39,24 @@ func TestKinds(t *testing.T) {
 	}
 }
 
-func TestVerbAndTable(t *testing.T) {
-	for want, o := range map[[2]string]Operation{
-		{"UPDATE", "a"}: {Kind: Write, Name: "relay UPDATE a (2)"},
-		{"SELECT", "a"}: {Kind: Poll, Name: "poll SELECT a"},
-		{"COMMIT", ""}:  {Kind: Commit, Name: "COMMIT after UPDATE a"},
-		{}:              {Kind: Publish, Name: "publish a"},
+func TestStoredNameAndTable(t *testing.T) {
+	for _, test := range []struct {
+		operation   Operation
+		name, table string
+	}{
+		{Operation{Kind: Write, Name: NameOf("UPDATE a"), Phase: Relaying, Occurrence: 2}, "relay UPDATE a (2)", "a"},
+		{Operation{Kind: Query, Name: NameOf("SELECT"), Occurrence: 2}, "SELECT (2)", ""},
+		{Operation{Kind: Poll, Name: Name{Verb: "SELECT", Target: "a", IsPoll: true}}, "poll SELECT a", "a"},
+		{Operation{Kind: Commit, Name: Name{Verb: "COMMIT", After: "UPDATE a"}}, "COMMIT after UPDATE a", ""},
+		{Operation{Kind: Begin, Name: NameOf("BEGIN a")}, "BEGIN a", ""},
+		{Publishing(Message{Topic: "a"}, NoRisk), "publish a", ""},
+		{Operation{Kind: Ack, Name: Acknowledgement}, "acknowledgement", ""},
+		{Operation{Kind: Ack, Name: Name{Verb: Acknowledgement.Verb, Target: "a"}}, "acknowledgement of a", ""},
+		{Operation{Kind: HTTPResponse, Name: Name{Verb: "POST", Target: "a.example/b", IsResponse: true}}, "answer to POST a.example/b", ""},
+		{Operation{Kind: Wrapped, Name: NameOf("redis SET a b")}, "redis SET a b", ""},
 	} {
-		if verb, table := o.VerbAndTable(); [2]string{verb, table} != want {
-			t.Errorf("%s: got %q and %q", o.Name, verb, table)
+		if name, table := test.operation.ID().String(), test.operation.Table(); name != test.name || table != test.table {
+			t.Errorf("got the name %q and the table %q, want %q and %q", name, table, test.name, test.table)
 		}
 	}
 }

@@ -49,7 +49,7 @@ type Work struct {
 	// These are the steps of the handler, of the relay, and of its first round.
 	Handler, Relay, FirstRound []op.Operation
 	// Acks holds the names of the acknowledgements.
-	Acks []string
+	Acks []op.ID
 	// Delivery is how the message has reached a program through a broker, or nil.
 	Delivery *op.Delivery
 }
@@ -70,18 +70,18 @@ func (ref *FaultFreeRun) Divide(all *op.Work, isRelay func(shape string) bool) {
 		switch {
 		case o.Kind == op.Ack:
 			worksOn = false
-			if !o.IsRepeat || o.Name == op.Acknowledgement+" (2)" { // beyond that, a client may send several as one
-				w.Acks = append(w.Acks, o.Name)
+			if o.Occurrence == 1 || o.Occurrence == 2 && o.Name == op.Acknowledgement { // beyond that, a client may send several as one
+				w.Acks = append(w.Acks, o.ID())
 			}
 		case o.Kind == op.Poll && !isRelay(o.Shape):
-		case o.Kind == op.Poll, w.Relay != nil && (o.IsOutgoing() || !o.IsRepeat): // how a relay batches its statements depends on when it polls
+		case o.Kind == op.Poll, w.Relay != nil && (o.IsOutgoing() || o.Occurrence == 1): // how a relay batches its statements depends on when it polls
 			w.Relay = append(w.Relay, o)
 		case w.Relay == nil:
 			w.Handler, worksOn = append(w.Handler, o), worksOn || o.IsStatement() || o.IsHTTP()
 		}
 	}
 	w.FirstRound = w.Relay
-	ref.Works, ref.AcksEarly = append(ref.Works, w), ref.AcksEarly || worksOn || !slices.Contains(w.Acks, op.Acknowledgement)
+	ref.Works, ref.AcksEarly = append(ref.Works, w), ref.AcksEarly || worksOn || !slices.Contains(w.Acks, op.Acknowledgement.First())
 }
 
 // targets returns the steps that get a fault. Of those that a loop repeats, these are the first two and the last.
@@ -116,7 +116,7 @@ func (ref *FaultFreeRun) twinOf(i int) int {
 }
 
 func isSame(a, b op.Operation) bool {
-	return a.Name == b.Name && a.Shape == b.Shape && a.Autocommits == b.Autocommits
+	return a.ID() == b.ID() && a.Shape == b.Shape && a.Autocommits == b.Autocommits
 }
 
 // handlerOf returns the steps of the handler for message i, unless its twin gets their faults.

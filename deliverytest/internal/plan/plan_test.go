@@ -1,18 +1,22 @@
 package plan
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op/optest"
 )
+
+const ack = "acknowledgement"
 
 // work returns one with the given steps, whose kinds follow from their names. A write outside BEGIN and COMMIT commits itself.
 func work(isRelay bool, names ...string) *op.Work {
 	w, isInTx := op.NewWork(0, isRelay), false
 	for _, name := range names {
-		o := op.Operation{Kind: op.Query, Server: "the database", Name: name, Text: name, Shape: name}
+		o := op.Operation{Kind: op.Query, Server: "the database", Name: optest.Name(name), Text: name, Shape: name}
 		switch verb, topic, _ := strings.Cut(name, " "); verb {
 		case "BEGIN":
 			o.Kind, isInTx = op.Begin, true
@@ -26,7 +30,7 @@ func work(isRelay bool, names ...string) *op.Work {
 			o.Kind, o.Autocommits, o.IsAtomic = op.Write, true, true
 		case "poll":
 			o.Kind = op.Poll
-		case op.Acknowledgement:
+		case ack:
 			o.Kind = op.Ack
 		case "publish":
 			o = op.Publishing(op.Message{Topic: topic}, map[string]op.Risk{"unconfirmed": op.Unconfirmed, "transient": op.Transient}[topic])
@@ -42,7 +46,7 @@ func function(n int, handler []string, relay ...string) *FaultFreeRun {
 	ref := new(FaultFreeRun)
 	for range n {
 		r := work(true, relay...).Routed(len(relay))
-		ref.Works = append(ref.Works, Work{Handler: work(false, handler...).Routed(len(handler)), Relay: r, FirstRound: r, Acks: []string{op.Acknowledgement}})
+		ref.Works = append(ref.Works, Work{Handler: work(false, handler...).Routed(len(handler)), Relay: r, FirstRound: r, Acks: []op.ID{op.Acknowledgement.First()}})
 	}
 	return ref
 }
@@ -60,7 +64,6 @@ func program(n int, d *op.Delivery, names ...string) *FaultFreeRun {
 
 // Users store these names, in Accept and in -run. Together they have each check.
 func TestTrials(t *testing.T) {
-	const ack = op.Acknowledgement
 	fixedPort := program(1, nil, "UPDATE a", ack)
 	fixedPort.FixedPort = 8080
 	fallback, windows := function(1, []string{"publish t"}), program(2, &op.Delivery{}, "SELECT a", ack)
@@ -163,7 +166,7 @@ func TestSecondHandler(t *testing.T) {
 		"another statement": func(w *Work) { w.Handler[0].Shape += " WHERE b" },
 		"no transaction":    func(w *Work) { w.Handler[0].Autocommits = true },
 	} {
-		ref := program(2, &op.Delivery{Topic: "credits"}, "SELECT a", op.Acknowledgement)
+		ref := program(2, &op.Delivery{Topic: "credits"}, "SELECT a", ack)
 		change(&ref.Works[1])
 		scenarios, notes := Scenarios(Messages, ref)
 		if notes != nil || !slices.ContainsFunc(scenarios, func(t *Scenario) bool { return t.Name() == "message 2/crash at SELECT a" && t.KeepsOrder() }) {
@@ -186,17 +189,16 @@ func TestOutages(t *testing.T) {
 }
 
 func TestDivide(t *testing.T) {
-	const ack = op.Acknowledgement
 	ref := program(1, nil, "INSERT outbox", ack, "poll SELECT outbox", "publish t", "UPDATE outbox", ack, "publish t", "UPDATE outbox", ack)
 	join := func(operations []op.Operation) (names string) {
 		for _, o := range operations {
-			names += o.Name + ", "
+			names += o.ID().String() + ", "
 		}
 		return names
 	}
 	handlers, relays := ref.Operations()
-	got := join(handlers) + "then " + join(relays) + "with " + strings.Join(ref.Works[0].Acks, ", ")
-	if want := "INSERT outbox, then poll SELECT outbox, publish t, UPDATE outbox, publish t (2), with acknowledgement, acknowledgement (2)"; got != want || ref.AcksEarly {
+	got := join(handlers) + "then " + join(relays) + "with " + fmt.Sprint(ref.Works[0].Acks)
+	if want := "INSERT outbox, then poll SELECT outbox, publish t, UPDATE outbox, publish t (2), with [acknowledgement acknowledgement (2)]"; got != want || ref.AcksEarly {
 		t.Errorf("got %s, and AcksEarly %v; want %s", got, ref.AcksEarly, want)
 	}
 }

@@ -33,8 +33,8 @@ func (p planner) consumerBacklogs() (scenarios []*Scenario) {
 	also := []string{DuplicateCheck, "duplicate race", RaceCheck, "overtaking", fault.Crash.Name}
 	add := func(check string, kind *fault.Kind, when string, messages ...int) {
 		scenarios = append(scenarios, &Scenario{
-			Check: check, Also: also, Subject: BacklogCheck, When: fmt.Sprintf(when, first.Handler[at].Name),
-			Script: Backlog, Messages: messages, Swap: 1, Fault: fault.Fault{Kind: kind, Operation: first.Handler[at].Name, IsAtFirst: true, IsOptional: true}, IsLong: true,
+			Check: check, Also: also, Subject: BacklogCheck, When: fmt.Sprintf(when, first.Handler[at].ID()),
+			Script: Backlog, Messages: messages, Swap: 1, Fault: fault.Fault{Kind: kind, Operation: first.Handler[at].ID(), IsAtFirst: true, IsOptional: true}, IsLong: true,
 		})
 	}
 	add(BacklogCheck, fault.Slow, "messages 1, 2 and a duplicate of 2 wait in the broker, and the first %s is slow", 0, 1, 1)
@@ -58,23 +58,25 @@ func (p planner) relayBacklogs() (scenarios []*Scenario) {
 		return nil
 	}
 	o := p.Works[0].Relay[sends(p.Works[0])]
-	add := func(kind *fault.Kind, name, when string) {
+	add := func(kind *fault.Kind, id op.ID, when string) {
 		scenarios = append(scenarios, &Scenario{
 			Check: kind.Name, Also: []string{fault.Crash.Name}, Subject: "relay's " + BacklogCheck,
-			When:   fmt.Sprintf("the rows of %s and %s wait for the relay, and "+when, p.NameOf(0), p.NameOf(1), name),
-			Script: RelayBacklog, Messages: []int{0, 1}, Fault: fault.Fault{Kind: kind, Message: 1, Operation: name, IsOptional: true},
+			When:   fmt.Sprintf("the rows of %s and %s wait for the relay, and "+when, p.NameOf(0), p.NameOf(1), id),
+			Script: RelayBacklog, Messages: []int{0, 1}, Fault: fault.Fault{Kind: kind, Message: 1, Operation: id, IsOptional: true},
 		})
 	}
 	if fault.Failure.Fits(o) {
-		add(fault.Failure, o.Name, "%s fails once")
-		if other := p.Works[1].Relay[sends(p.Works[1])]; other.Name == o.Name {
-			add(fault.Failure, o.Name+" (2)", "%s fails once")
+		add(fault.Failure, o.ID(), "%s fails once")
+		if other := p.Works[1].Relay[sends(p.Works[1])]; other.ID() == o.ID() {
+			second := o.ID()
+			second.Occurrence++
+			add(fault.Failure, second, "%s fails once")
 		} else if fault.Failure.Fits(other) {
-			add(fault.Failure, other.Name, "%s fails once")
+			add(fault.Failure, other.ID(), "%s fails once")
 		}
 	}
 	if p.IsProgram && !p.LacksSignals {
-		add(fault.Shutdown, o.Name, "the process is told to stop during %s")
+		add(fault.Shutdown, o.ID(), "the process is told to stop during %s")
 	}
 	return scenarios
 }
@@ -118,13 +120,15 @@ func (p planner) wakenings() (scenarios []*Scenario) {
 			continue
 		}
 		o := w.Handler[at]
-		again := "relay " + o.Name
+		again := o.ID()
 		if p.IsProgram {
-			again = o.Name + " (2)"
+			again.Occurrence++
+		} else {
+			again.Phase = op.Relaying
 		}
 		for _, kind := range []*fault.Kind{fault.Crash, fault.Failure} {
-			t := p.faulty(i, kind, again, o.Name+" fails once, and then "+fmt.Sprintf(kind.When, again, o.Server))
-			t.Subject, t.Fault.FailsFirst, t.Fault.IsOptional = t.Subject+" after a failure", o.Name, true
+			t := p.faulty(i, kind, again, o.ID().String()+" fails once, and then "+fmt.Sprintf(kind.When, again, o.Server))
+			t.Subject, t.Fault.FailsFirst, t.Fault.IsOptional = t.Subject+" after a failure", o.ID(), true
 			scenarios = append(scenarios, t)
 		}
 		break

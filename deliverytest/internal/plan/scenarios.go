@@ -58,12 +58,12 @@ func (t *Scenario) KeepsOrder() bool {
 // Label names the check and its step.
 func (t *Scenario) Label() string {
 	switch {
-	case t.Fault.Operation == "":
+	case t.Fault.Operation.IsZero():
 		return t.Check
 	case t.Fault.Kind == fault.Hold:
-		return t.Check + " within " + t.Fault.Operation
+		return t.Check + " within " + t.Fault.Operation.String()
 	}
-	return t.Check + " at " + t.Fault.Operation
+	return t.Check + " at " + t.Fault.Operation.String()
 }
 
 // Name returns that of the subtest.
@@ -131,7 +131,7 @@ func Scenarios(q Method, ref *FaultFreeRun) (scenarios []*Scenario, notes []stri
 func paused(t Scenario, operations []op.Operation) (scenarios []*Scenario) {
 	add := func(kind *fault.Kind, o op.Operation) *Scenario {
 		t := t
-		t.Fault = fault.Fault{Kind: kind, Message: t.Messages[0], Operation: o.Name}
+		t.Fault = fault.Fault{Kind: kind, Message: t.Messages[0], Operation: o.ID()}
 		scenarios = append(scenarios, &t)
 		return &t
 	}
@@ -155,7 +155,7 @@ func paused(t Scenario, operations []op.Operation) (scenarios []*Scenario) {
 
 // ownerlessLockAt returns a lock that is taken before s, and is deleted after it whoever holds it, or "".
 func ownerlessLockAt(o op.Operation, operations []op.Operation) string {
-	at := slices.IndexFunc(operations, func(other op.Operation) bool { return other.Name == o.Name })
+	at := slices.IndexFunc(operations, func(other op.Operation) bool { return other.ID() == o.ID() })
 	isHeld := map[string]bool{}
 	for _, earlier := range operations[:at] {
 		if earlier.Lock != "" {
@@ -206,12 +206,12 @@ func (p planner) races() (scenarios []*Scenario) {
 func (p planner) faults() (scenarios []*Scenario) {
 	for i := range p.Works {
 		scenarios = slices.Concat(scenarios, p.faultsAt(i, targets(p.handlerOf(i)), false), p.faultsAt(i, p.relayOf(i), true))
-		for _, name := range p.lostAcks(i) {
-			when := "the process crashes before its " + name
-			if name == op.Acknowledgement {
+		for _, ack := range p.lostAcks(i) {
+			when := "the process crashes before its " + ack.String()
+			if ack == op.Acknowledgement.First() {
 				when = "the process crashes before it acknowledges " + p.NameOf(i)
 			}
-			scenarios = append(scenarios, p.faulty(i, fault.Crash, name, when))
+			scenarios = append(scenarios, p.faulty(i, fault.Crash, ack, when))
 		}
 		scenarios = slices.Concat(scenarios, p.overtakings(i), p.twinFaults(i))
 	}
@@ -224,7 +224,7 @@ func (p planner) faultsAt(i int, operations []op.Operation, isRelay bool) (scena
 	for _, o := range operations {
 		byKind := map[*fault.Kind]*Scenario{}
 		for _, kind := range fault.Table {
-			t := p.faulty(i, kind, o.Name, fmt.Sprintf(kind.When, o.Name, o.Server))
+			t := p.faulty(i, kind, o.ID(), fmt.Sprintf(kind.When, o.ID(), o.Server))
 			switch {
 			case !kind.Fits(o), kind.Then == fault.KeepFailing && hasOutage[o.Server]:
 				continue
@@ -243,7 +243,7 @@ func (p planner) faultsAt(i int, operations []op.Operation, isRelay bool) (scena
 	return scenarios
 }
 
-func (p planner) faulty(i int, kind *fault.Kind, at, when string) *Scenario {
+func (p planner) faulty(i int, kind *fault.Kind, at op.ID, when string) *Scenario {
 	t := &Scenario{Check: kind.Name, Subject: p.NameOf(i), When: when, Script: Redeliver, Messages: []int{i}, Fault: fault.Fault{Kind: kind, Message: i, Operation: at}}
 	if kind == fault.AmbiguousFailure { // it is like a crash after its step, in a process that lives on without its connection
 		t.Also = []string{fault.Crash.Name, fault.Failure.Name, fault.CutConnection.Name}
@@ -263,25 +263,25 @@ func (p planner) twinFaults(i int) (scenarios []*Scenario) {
 	operations := targets(p.Works[i].Handler)
 	if at := slices.IndexFunc(operations, fault.Crash.Fits); at >= 0 {
 		// A start may change data on purpose. To accept that must not hide the harms of other crashes.
-		t := p.faulty(i, fault.Crash, operations[at].Name, fmt.Sprintf("the process crashes as it begins with %s, and another starts beside what %s has left", p.NameOf(i), p.NameOf(i-1)))
+		t := p.faulty(i, fault.Crash, operations[at].ID(), fmt.Sprintf("the process crashes as it begins with %s, and another starts beside what %s has left", p.NameOf(i), p.NameOf(i-1)))
 		t.Check, t.Also = "restart", []string{fault.Crash.Name}
 		scenarios = append(scenarios, t)
 	}
 	for _, o := range operations {
 		if o.Autocommits && o.IsAtomic && o.Lock == "" {
-			scenarios = append(scenarios, p.faulty(i, fault.Failure, o.Name, fmt.Sprintf(fault.Failure.When, o.Name)))
+			scenarios = append(scenarios, p.faulty(i, fault.Failure, o.ID(), fmt.Sprintf(fault.Failure.When, o.ID())))
 		}
 	}
 	return scenarios
 }
 
 // lostAcks returns the acknowledgements for message i whose loss makes something come again, and is worth a run.
-func (p planner) lostAcks(i int) []string {
+func (p planner) lostAcks(i int) []op.ID {
 	switch w := p.Works[i]; {
 	case p.twinOf(i) < i:
 		return nil
 	case p.Method == Requests && w.Delivery == nil: // nobody makes the request again
-		return slices.DeleteFunc(slices.Clone(w.Acks), func(name string) bool { return name == op.Acknowledgement })
+		return slices.DeleteFunc(slices.Clone(w.Acks), func(ack op.ID) bool { return ack == op.Acknowledgement.First() })
 	default:
 		return w.Acks
 	}
@@ -294,8 +294,8 @@ func (p planner) overtakings(i int) (scenarios []*Scenario) {
 	}
 	add := func(then string, kind *fault.Kind, o op.Operation) {
 		scenarios = append(scenarios, &Scenario{
-			Check: "overtaking", Subject: p.NameOf(i), When: fmt.Sprintf("%s comes during %s%s", p.NameOf(i+1), o.Name, then),
-			Script: Overtake, Messages: []int{i}, Swap: i + 1, Fault: fault.Fault{Kind: kind, Message: i, Operation: o.Name, AwaitsNextMessage: true},
+			Check: "overtaking", Subject: p.NameOf(i), When: fmt.Sprintf("%s comes during %s%s", p.NameOf(i+1), o.ID(), then),
+			Script: Overtake, Messages: []int{i}, Swap: i + 1, Fault: fault.Fault{Kind: kind, Message: i, Operation: o.ID(), AwaitsNextMessage: true},
 		})
 	}
 	w := p.Works[i]

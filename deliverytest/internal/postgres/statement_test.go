@@ -11,7 +11,7 @@ func TestParseStatement(t *testing.T) {
 		"SELECT extract(epoch FROM now()) FROM outbox":           "SELECT outbox",
 		"SELECT pg_advisory_lock(1)":                             "SELECT",
 	} {
-		if got := parseStatement(sql, codeOf(sql)).Name; got != name {
+		if got := parseStatement(sql, codeOf(sql)).Name.String(); got != name {
 			t.Errorf("%q is named %q, want %q", sql, got, name)
 		}
 	}

@@ -33,12 +33,12 @@ var (
 func Describe(text, code string) op.Operation {
 	o := op.Operation{Kind: op.Query, Text: text, Shape: values.ReplaceAllString(code, "")}
 	verb, _, _ := strings.Cut(strings.TrimLeft(code, "( "), " ")
-	o.Name = strings.ToUpper(strings.TrimRight(verb, ";"))
+	o.Name.Verb = strings.ToUpper(strings.TrimRight(verb, ";"))
 	if m := table.FindStringSubmatch(otherFrom.ReplaceAllString(code, "")); m != nil {
-		o.Name += " " + strings.ReplaceAll(m[1], `"`, "")
+		o.Name.Target = strings.ReplaceAll(m[1], `"`, "")
 	}
 	switch {
-	case o.Name == "BEGIN", o.Name == "START":
+	case o.Name.Verb == "BEGIN", o.Name.Verb == "START":
 		o.Kind = op.Begin
 	case commit.MatchString(o.Text):
 		o.Kind = op.Commit
@@ -47,7 +47,7 @@ func Describe(text, code string) op.Operation {
 	case write.MatchString(o.Shape):
 		o.Kind = op.Write
 	}
-	o.IsMigration = schemaWork.MatchString(o.Shape) || history.MatchString(o.Name)
+	o.IsMigration = schemaWork.MatchString(o.Shape) || history.MatchString(o.Name.Target)
 	return o
 }
 

@@ -77,13 +77,14 @@ func (h host) describe(r *http.Request, body []byte) (o op.Operation, key string
 	}
 	d.walk("", string(body))
 
-	o = op.Operation{Kind: op.HTTPWrite, Name: r.Method + " " + h.name + strings.TrimSuffix(strings.Join(parts, "/"), "/"), Secrets: d.secrets, Volatile: d.volatile}
-	o.Text, o.Shape, o.Message = o.Name, o.Name, op.Message{Topic: o.Name, Headers: d.fields, Body: body}
+	name := op.Name{Verb: r.Method, Target: h.name + strings.TrimSuffix(strings.Join(parts, "/"), "/")}
+	o = op.Operation{Kind: op.HTTPWrite, Name: name, Text: name.String(), Shape: name.String()}
+	o.HTTP = op.HTTPRequest{Params: d.fields, Body: body, Secrets: d.secrets, Volatile: d.volatile}
 	switch {
 	case slices.Contains([]string{"GET", "HEAD", "OPTIONS", "QUERY"}, r.Method), d.isForToken:
 		o.Kind = op.HTTPRead
 	case r.Method == "PUT", r.Method == "DELETE":
-		o.Message.Key = h.name + r.URL.EscapedPath() + "?" + query.Encode()
+		o.HTTP.Resource = h.name + r.URL.EscapedPath() + "?" + query.Encode()
 	}
 	slices.Sort(d.keys)
 	return o, strings.Join(slices.Compact(d.keys), " ")

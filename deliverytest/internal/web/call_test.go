@@ -46,19 +46,19 @@ func TestDescribe(t *testing.T) {
 		}
 		body, _ := io.ReadAll(r.Body)
 		o, key := host{"h", isWord}.describe(r, body)
-		request := state.Request{Name: o.Name, Row: state.RequestRow(o.Message.Headers, o.Message.Body), Volatile: o.Volatile}
+		request := state.Request{Name: o.Name.String(), Row: state.RequestRow(o.HTTP.Params, o.HTTP.Body), Volatile: o.HTTP.Volatile}
 		entries := state.Calls([]state.Request{request}, []string{"o-1 for ann@shop.test"}, map[string][]string{"orders": {`{"id":"` + id + `","error":"POST ?k=s3cr3t"}`}})
-		got := []string{o.Name, entries[0].Row.String()}
+		got := []string{o.Name.String(), entries[0].Row.String()}
 		switch {
 		case o.Kind == op.HTTPRead:
-			got = []string{"reads", o.Name}
-		case o.Message.Key != "":
-			got = slices.Insert(got, 0, "replaces", o.Message.Key)
+			got = []string{"reads", o.Name.String()}
+		case o.HTTP.Resource != "":
+			got = slices.Insert(got, 0, "replaces", o.HTTP.Resource)
 		case key != "":
 			got = slices.Insert(got, 0, "key", key)
 		}
-		slices.Sort(o.Secrets)
-		if got := strings.TrimSuffix(strings.Join(got, " ")+"; "+strings.Join(slices.Compact(o.Secrets), " "), "; "); got != c.want {
+		slices.Sort(o.HTTP.Secrets)
+		if got := strings.TrimSuffix(strings.Join(got, " ")+"; "+strings.Join(slices.Compact(o.HTTP.Secrets), " "), "; "); got != c.want {
 			t.Errorf("%s:\n got %s\nwant %s", c.line, got, c.want)
 		}
 	}

@@ -113,8 +113,9 @@ func (x *proxy) exchange(r *http.Request, body []byte) *httptest.ResponseRecorde
 	}
 	w, answer := x.apply(o, key, r, body)
 	if verdict = after(answer); verdict == op.Pass && o.Kind == op.HTTPWrite {
-		name := "answer to " + o.Name
-		if verdict, after = x.gate.Before(op.Operation{Kind: op.HTTPResponse, Name: name, Text: name, Shape: name, Message: op.Message{Topic: o.Name}}); verdict != op.Cut {
+		name := o.Name
+		name.IsResponse = true
+		if verdict, after = x.gate.Before(op.Operation{Kind: op.HTTPResponse, Name: name, Text: name.String(), Shape: name.String()}); verdict != op.Cut {
 			after(op.Response{})
 		}
 	}
@@ -138,9 +139,9 @@ func refusal(verdict op.Verdict) *httptest.ResponseRecorder {
 
 // apply passes a request to the handler, unless an earlier one with its key has taken effect.
 func (x *proxy) apply(o op.Operation, key string, r *http.Request, body []byte) (w *httptest.ResponseRecorder, response op.Response) {
-	p, first, fields := x.provider.Load(), new(firstUse), fmt.Sprint(o.Message)
+	p, first, fields := x.provider.Load(), new(firstUse), fmt.Sprint(o.HTTP.Params, o.HTTP.Body, o.HTTP.Resource)
 	if o.Kind == op.HTTPWrite && key != "" {
-		stored, _ := p.keys.LoadOrStore([2]string{o.Name, key}, first)
+		stored, _ := p.keys.LoadOrStore([2]string{o.Name.String(), key}, first)
 		first = stored.(*firstUse)
 	}
 	first.Lock()

@@ -1,0 +1,98 @@
+package op
+
+import (
+	"fmt"
+	"strings"
+)
+
+// A Name says what an operation does, without the values that differ between messages or runs.
+// Its text is a part of the names of subtests and of the arguments of Accept. Users store that
+// text, so [Name.String] and [ID.String] must never change, and no code parses their results.
+type Name struct {
+	// Verb is the SQL verb, the Redis command or the HTTP method, or a word such as "publish".
+	Verb string
+	// Target is what the operation is about: a table, a key pattern, a topic, or a host and a path.
+	// It is empty for an operation such as BEGIN.
+	Target string
+	// After is set for the COMMIT or ROLLBACK of a program. It is the formatted name of the
+	// transaction's last operation, which tells the handler's COMMIT from the relay's.
+	After string
+	// IsPoll is true for a background query with which a relay finds work.
+	IsPoll bool
+	// IsResponse is true for the response to the HTTP request that Verb and Target name.
+	IsResponse bool
+}
+
+// Acknowledgement names the operation after which a message that the test has sent does not come
+// again. For an HTTP server under test, that operation is its successful response.
+var Acknowledgement = Name{Verb: "acknowledgement"}
+
+// NameOf returns the name for a text that a test has chosen, such as "redis SETNX".
+// The first word of the text is the verb, and the rest is the target.
+func NameOf(text string) Name {
+	verb, target, _ := strings.Cut(text, " ")
+	return Name{Verb: verb, Target: target}
+}
+
+// String returns the stored form of n, such as "UPDATE orders" or "COMMIT after UPDATE orders".
+func (n Name) String() string {
+	text := n.Verb
+	switch {
+	case n.Target == "":
+	case n.Verb == Acknowledgement.Verb:
+		text += " of " + n.Target
+	default:
+		text += " " + n.Target
+	}
+	if n.After != "" {
+		text += " after " + n.After
+	}
+	if n.IsResponse {
+		text = "answer to " + text
+	}
+	if n.IsPoll {
+		text = "poll " + text
+	}
+	return text
+}
+
+// A Phase says which part of a service the test has called when an operation is made.
+type Phase int
+
+const (
+	// Handling is the call of a handler. All that a program does for a message is in this phase,
+	// since the test does not call the relay of a program.
+	Handling Phase = iota
+	// Relaying is a round of a relay that the test has started.
+	Relaying
+)
+
+// An ID identifies an operation within its [Work]. A fault finds its operation by ID rather than by
+// position, because the position depends on all operations that came before.
+type ID struct {
+	// Name says what the operation does.
+	Name Name
+	// Phase is the phase of the work.
+	Phase Phase
+	// Occurrence is 1 for the work's first operation with this name, 2 for the second, and so on.
+	// It is 0 only in the zero ID, which stands for no operation.
+	Occurrence int
+}
+
+// First returns the ID of a handler's first operation with the name n.
+func (n Name) First() ID { return ID{Name: n, Occurrence: 1} }
+
+// IsZero reports whether id stands for no operation.
+func (id ID) IsZero() bool { return id == ID{} }
+
+// String returns the stored form of id, such as "relay publish orders (2)".
+func (id ID) String() string {
+	text := id.Name.String()
+	if id.Phase == Relaying {
+		text = "relay " + text
+	}
+	if id.Occurrence > 1 {
+		text = fmt.Sprintf("%s (%d)", text, id.Occurrence)
+	}
+	return text
+}

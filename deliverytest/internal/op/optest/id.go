@@ -1,0 +1,34 @@
+package optest
+
+import (
+	"regexp"
+	"strconv"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
+)
+
+var storedID = regexp.MustCompile(`^(relay )?(poll )?(answer to )?(.*?)(?: after (.*?))?(?: \((\d+)\))?$`)
+
+// ID returns the ID whose stored form is text, such as "relay publish orders (2)".
+// It lets the table of a test name operations as users do. The empty text gives the zero ID.
+func ID(text string) op.ID {
+	if text == "" {
+		return op.ID{}
+	}
+	m := storedID.FindStringSubmatch(text)
+	id := op.NameOf(strings.Replace(m[4], "acknowledgement of ", "acknowledgement ", 1)).First()
+	if m[1] != "" {
+		id.Phase = op.Relaying
+	}
+	id.Name.IsPoll = m[2] != ""
+	id.Name.IsResponse = m[3] != ""
+	id.Name.After = m[5]
+	if n, err := strconv.Atoi(m[6]); err == nil {
+		id.Occurrence = n
+	}
+	return id
+}
+
+// Name returns the name whose stored form is text, such as "poll SELECT outbox".
+func Name(text string) op.Name { return ID(text).Name }
