@@ -40,8 +40,8 @@ var recentPorts struct {
 	next int
 }
 
-// listenUnused listens on a free port that is not among those.
-func listenUnused() (net.Listener, error) {
+// ListenUnused listens on a free port that is not among those.
+func ListenUnused() (net.Listener, error) {
 	recentPorts.Lock()
 	defer recentPorts.Unlock()
 	for {
@@ -59,10 +59,16 @@ func listenUnused() (net.Listener, error) {
 
 // Listen starts a link to server.
 func Listen(server Server, gate Gate) (*Link, error) {
-	listener, err := listenUnused()
+	listener, err := ListenUnused()
 	if err != nil {
 		return nil, err
 	}
+	return NewLink(listener, server, gate), nil
+}
+
+// NewLink starts a link that passes the connections of listener to server.
+// The address of listener must be a [net.TCPAddr].
+func NewLink(listener net.Listener, server Server, gate Gate) *Link {
 	ctx, cancel := context.WithCancel(context.Background())
 	l := &Link{listener: listener, cancel: cancel, accepting: make(chan struct{}), open: map[net.Conn]served{}}
 	l.Client = server.Connect(gate, listener.Addr().(*net.TCPAddr))
@@ -72,7 +78,7 @@ func Listen(server Server, gate Gate) (*Link, error) {
 			l.serve(ctx, conn)
 		}
 	}()
-	return l, nil
+	return l
 }
 
 func (l *Link) serve(ctx context.Context, conn net.Conn) {
