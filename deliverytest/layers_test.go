@@ -23,6 +23,7 @@ var mayImport = map[string][]string{
 	"internal/command":   {"scratch", "sandbox"},
 	"internal/state":     {},
 	"internal/source":    {},
+	"internal/fuzztest":  {},
 	"internal/op":        {},
 	"internal/migration": {},
 	"internal/op/optest": {"op"},
@@ -85,7 +86,7 @@ func isAllowed(dir string, n ast.Node) bool {
 		case isInternal:
 			return slices.Contains(forServers, internal)
 		case imported == "testing":
-			return dir == "."
+			return dir == "." || dir == "internal/fuzztest"
 		}
 		return !isPure || slices.Contains(pureImports, imported)
 	}
