@@ -59,7 +59,7 @@ func (m *Placeholders) hasID(message row, r Snapshot) bool {
 			return true
 		case slices.ContainsFunc(message.parts[name], func(p part) bool { return p.kind == generated }):
 			return true
-		case stored[text], slices.ContainsFunc(words.FindAllString(wordsOf(literal), -1), func(w string) bool { return stored[w] }):
+		case stored[text], slices.ContainsFunc(wordPattern.FindAllString(wordsOf(literal), -1), func(w string) bool { return stored[w] }):
 			return true
 		}
 	}

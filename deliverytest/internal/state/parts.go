@@ -16,8 +16,8 @@ var (
 	uuids  = regexp.MustCompile(uuidForm)
 	tokens = regexp.MustCompile(uuidForm + "|" + dateForm + "|" + unixForm + "|" + compactForm)
 	// A word is as long as a token in base64 or a time of day can be. Other scripts have words of their own, apart from the signs of [readable].
-	words   = regexp.MustCompile(`\d+(?:[:.]\d+)+\b|[\w+/-]+|[^\x00-\x7f\x{2800}-\x{28ff}]+`)
-	serials = regexp.MustCompile(`\d{4,}`)
+	wordPattern = regexp.MustCompile(`\d+(?:[:.]\d+)+\b|[\w+/-]+|[^\x00-\x7f\x{2800}-\x{28ff}]+`)
+	serials     = regexp.MustCompile(`\d{4,}`)
 	// The salt and the hash of bcrypt have dots in random places, and yet are one word.
 	bcrypt = regexp.MustCompile(`^(\$2[abxy]?\$\d\d\$)([./A-Za-z0-9]{53})$`)
 )
@@ -140,7 +140,7 @@ func (m *Placeholders) partsOf(field, literal string, c Clock) (parts []part) {
 			parts = append(parts, p)
 			continue
 		}
-		parts = append(parts, splitAt(words, p.text, func(word string) []part { return m.splitWord(field, word) })...)
+		parts = append(parts, splitAt(wordPattern, p.text, func(word string) []part { return m.splitWord(field, word) })...)
 	}
 	return parts
 }

@@ -189,7 +189,7 @@ func vocabulary(samples, other map[string]sample) map[word]int {
 			if !differs {
 				text = ""
 			}
-			for _, w := range words.FindAllString(text+" "+tokens.ReplaceAllString(text, " "), -1) {
+			for _, w := range wordPattern.FindAllString(text+" "+tokens.ReplaceAllString(text, " "), -1) {
 				own = append(append(own, w, outline(w)), serials.FindAllString(w, -1)...)
 				for _, i := range joints(w) {
 					own = append(own, w[:i+1], w[i:])
@@ -249,7 +249,7 @@ func moves(a, b sample) bool {
 func (m *Placeholders) hasNewWord(field, literal string, c Clock) bool {
 	text := unquote(literal)
 	return bytesOf(text) != nil || slices.ContainsFunc(m.cut(field, literal, text, c, true), func(p part) bool {
-		return p.kind == plain && slices.ContainsFunc(words.FindAllString(p.text, -1), func(w string) bool { return !m.isStable(field, w) })
+		return p.kind == plain && slices.ContainsFunc(wordPattern.FindAllString(p.text, -1), func(w string) bool { return !m.isStable(field, w) })
 	})
 }
 
