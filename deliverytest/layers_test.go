@@ -15,28 +15,29 @@ import (
 
 // mayImport lists the internal packages that each folder may import. A folder without an entry is a server.
 var mayImport = map[string][]string{
+	"internal/words":     {},
 	"internal/scratch":   {},
 	"internal/temporary": {"scratch"},
 	"internal/timeshift": {},
-	"internal/statement": {"op"},
-	"internal/sandbox":   {},
-	"internal/command":   {"scratch", "sandbox"},
-	"internal/state":     {},
-	"internal/source":    {},
+	"internal/statement": {"op", "words"},
+	"internal/sandbox":   {"words"},
+	"internal/command":   {"scratch", "sandbox", "words"},
+	"internal/state":     {"words"},
+	"internal/source":    {"words"},
 	"internal/fuzztest":  {},
-	"internal/op":        {},
+	"internal/op":        {"words"},
 	"internal/migration": {},
 	"internal/op/optest": {"op"},
 	"internal/fault":     {"op"},
 	"internal/plan":      {"op", "fault"},
 	"internal/idle":      {"op", "fault", "state"},
-	"internal/judge":     {"op", "fault", "state", "plan"},
+	"internal/judge":     {"op", "fault", "state", "plan", "words"},
 	"internal/engine":    {"op", "fault", "state", "plan", "idle", "judge", "command", "sandbox"},
 	".":                  {"op", "state", "plan", "judge", "engine", "postgres", "web", "sandbox", "source", "command", "migration"},
 }
 
 // forServers lists the internal packages that a server may import.
-var forServers = []string{"op", "state", "scratch", "command", "temporary", "timeshift", "statement"}
+var forServers = []string{"op", "state", "scratch", "command", "temporary", "timeshift", "statement", "words"}
 
 var (
 	pure = []string{"internal/fault", "internal/plan", "internal/idle", "internal/judge"}

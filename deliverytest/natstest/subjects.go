@@ -2,7 +2,6 @@ package natstest
 
 import (
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -10,16 +9,14 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/words"
 )
 
 // This file tells the subjects of a service from those on which its clients get answers.
 
-// inboxStem matches the start of an inbox: any prefix, and the random word that a client adds.
-var inboxStem = regexp.MustCompile(`^.+?\.[0-9A-Za-z]{22}\b`)
-
 // noteInbox records that a request has named a subject for its answer.
 func (s *server) noteInbox(subject string) {
-	if stem := inboxStem.FindString(subject); stem != "" {
+	if stem := words.ReplySubject.FindString(subject); stem != "" {
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		s.inboxes[stem] = true
@@ -30,12 +27,12 @@ func (s *server) noteInbox(subject string) {
 func (s *server) isInbox(subject string) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return strings.HasPrefix(subject, nats.InboxPrefix) || s.inboxes[inboxStem.FindString(subject)]
+	return strings.HasPrefix(subject, nats.InboxPrefix) || s.inboxes[words.ReplySubject.FindString(subject)]
 }
 
 // isForAnswers reports whether a subscription is to an inbox. It comes before the first request that names that.
 func isForAnswers(filter string) bool {
-	return strings.HasPrefix(filter, nats.InboxPrefix) || inboxStem.MatchString(filter)
+	return strings.HasPrefix(filter, nats.InboxPrefix) || words.ReplySubject.MatchString(filter)
 }
 
 // matches reports whether one of the filters selects a subject.

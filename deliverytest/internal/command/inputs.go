@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/words"
 )
 
 // This file tells the cache of go test what a program depends on. That cache knows only the files
@@ -47,9 +49,6 @@ func touchModules(path string) {
 	}
 }
 
-// notInputs names the directories that are large, and hold nothing that a program reads.
-var notInputs = []string{".git", ".hg", ".jj", ".svn", "node_modules", "vendor"}
-
 // touchTree only lists each directory, since the cache then checks the size and time of each entry.
 func touchTree(dir string, isRoot bool) {
 	entries, _ := os.ReadDir(AsInput(dir))
@@ -62,7 +61,7 @@ func touchTree(dir string, isRoot bool) {
 			if info, err := os.Stat(AsInput(path)); err == nil && info.IsDir() {
 				os.ReadDir(AsInput(path)) // it may lead back, so what is below is left out
 			}
-		case e.IsDir() && !slices.Contains(notInputs, e.Name()):
+		case e.IsDir() && !words.NonInputDir.MatchString(e.Name()):
 			touchTree(path, false)
 		}
 	}

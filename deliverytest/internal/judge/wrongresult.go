@@ -2,12 +2,12 @@ package judge
 
 import (
 	"errors"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/plan"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/words"
 )
 
 // This file names what is wrong with an outcome. Users store these names in their acceptances.
@@ -45,7 +45,7 @@ func (j *Judge) wrongResultsOf(t *plan.Scenario, o *Outcome) (wrongResults []wro
 	}
 	for _, d := range o.Differences {
 		isBeside := func(other state.Difference) bool { return other.Source == d.Source && !other.IsTime() }
-		h := wrongResult{d.Name, d.Text, d, d.IsTime() && lastUseWord.MatchString(d.Field) && !slices.ContainsFunc(o.Differences, isBeside)}
+		h := wrongResult{d.Name, d.Text, d, d.IsTime() && words.LastUse.MatchString(d.Field) && !slices.ContainsFunc(o.Differences, isBeside)}
 		switch { // to accept a double credit must not hide a lost one
 		case d.Excess() > 0:
 			h.name += " too high"
@@ -75,8 +75,6 @@ func (o *Outcome) problem() ProblemKind {
 func (h wrongResult) isDoubt() bool {
 	return h.name == earlyAck || h.name == string(TimedOut) || h.name == string(Unreached)
 }
-
-var lastUseWord = regexp.MustCompile(`(?i)last|seen|used|access|activ|heartbeat|touch|updated|visit|ping`)
 
 // covers reports whether an acceptance names h in a run of the given check.
 //

@@ -3,16 +3,15 @@ package op
 import (
 	"regexp"
 	"slices"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/words"
 )
 
 // A Header is one of a message. Its name may occur again.
 type Header struct{ Name, Value string }
 
 // idHeaders match the names of a header with the ID of a message, the most usual first.
-var idHeaders = []*regexp.Regexp{
-	regexp.MustCompile(`(?i)^(?:x-)?(?:(?:message|event|outbox|ce)[-_.]?)?id$`),
-	regexp.MustCompile(`(?i)^(?:x-)?(?:_watermill_message_uuid|(?:nats-)?msg[-_.]?id|cloudevents[:_]id|idempotency[-_.]?key)$`),
-}
+var idHeaders = []*regexp.Regexp{words.IDHeader, words.FallbackIDHeader}
 
 // WithHeaders returns m with the given headers. Unless m has an ID, one with a usual name becomes that.
 // The values of a repeated name are joined.
@@ -32,7 +31,5 @@ func (m Message) WithHeaders(headers []Header) Message {
 	return m
 }
 
-var forFailures = regexp.MustCompile(`(?i)(?:^|[^a-z])(?:retry|retries|dlq|dlt|dlx|dead[-_.]?letters?|dead|poison)(?:$|[^a-z])`)
-
 // IsForFailures reports whether a topic or queue is named like one that gets messages only after an error.
-func IsForFailures(name string) bool { return forFailures.MatchString(name) }
+func IsForFailures(name string) bool { return words.FailureTopic.MatchString(name) }

@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/words"
 )
 
 // This file decides where an address leads.
@@ -122,16 +124,13 @@ func (p *Policy) Decide(a Address) (Decision, string) {
 		return Redirect, p.Usual(a)
 	case p.namesPort(a):
 		return Keep, ""
-	case slices.Contains(telemetryPorts, a.Port), telemetryHost.MatchString(a.Host):
+	case words.TelemetryPort.MatchString(strconv.Itoa(a.Port)), words.TelemetryHost.MatchString(a.Host):
 		return Silence, ""
 	}
 	return Refuse, ""
 }
 
-var (
-	loopbackAddress = regexp.MustCompile(`(?i)(?:(?:^|[^\w.-])(?:localhost|127(?:\.\d+){3}|0\.0\.0\.0|\[::1?\])|(?:^|=)):(\d+)\b`)
-	portSetting     = regexp.MustCompile(`(?:(?:^|[^A-Za-z])(?i:(?:pg)?port)|[a-z]Port)(?:[_.-]\w+|\d)?"?[=: ] ?"?(\d+)\b`)
-)
+var loopbackAddress = regexp.MustCompile(`(?i)(?:(?:^|[^\w.-])(?:localhost|127(?:\.\d+){3}|0\.0\.0\.0|\[::1?\])|(?:^|=)):(\d+)\b`)
 
 // namesWhole reports whether the settings have a, which must be on this machine.
 func (p *Policy) namesWhole(a Address) bool {
@@ -144,24 +143,12 @@ func (p *Policy) namesWhole(a Address) bool {
 
 // namesPort reports whether a setting that is named like a port has that of a, which must be on this machine.
 func (p *Policy) namesPort(a Address) bool {
-	return a.Host == localhost && hasPort(portSetting, strings.Join(p.Settings, " "), a.Port)
+	return a.Host == localhost && hasPort(words.PortSetting, strings.Join(p.Settings, " "), a.Port)
 }
 
 func hasPort(pattern *regexp.Regexp, text string, port int) bool {
 	return slices.ContainsFunc(pattern.FindAllStringSubmatch(text, -1), func(m []string) bool { return m[1] == strconv.Itoa(port) })
 }
-
-// Exporters connect at any time, so a failure for them would be flaky. Ports that other services often have are left out.
-var (
-	telemetryPorts = []int{
-		4317, 4318, 55680, 55681, // OpenTelemetry
-		5775, 5778, 6831, 6832, 14250, 14268, 9411, // Jaeger and Zipkin
-		8125, 8126, // StatsD and Datadog
-		514, 12201, 24224, // syslog, GELF and Fluentd
-	}
-	telemetryHost = regexp.MustCompile(`(?:^|\.)(?:sentry\.io|datadoghq\.(?:com|eu)|newrelic\.com|nr-data\.net|honeycomb\.io|grafana\.net|bugsnag\.com|rollbar\.com)$` +
-		`|^/(?:dev/log$|(?:var/)?run/(?:syslog$|log$|datadog/|systemd/journal/))`)
-)
 
 // usualServers says for each usual port how a test provides its server.
 var usualServers = map[int]string{

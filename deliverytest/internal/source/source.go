@@ -15,6 +15,8 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/words"
 )
 
 // An Index knows the calls that a test has wrapped, and the strings in the sources of its modules. It is safe for concurrent use.
@@ -64,17 +66,11 @@ func (x *Index) AddProgram(binary, root string) {
 	}
 }
 
-var (
-	// word matches a part of a URL or a key that is the same for each entity, and is no secret: users, payment_intents, sendMessage or v1.
-	word    = regexp.MustCompile(`^(?:[-_.:$]?(?:[A-Z]?[a-z]{2,16}|[A-Z]{2,5}\b|v\d\d?(?:\.\d|(?:alpha|beta)\d?)?\b|oauth2))+$`)
-	hexWord = regexp.MustCompile(`^[a-f]{6,}$`)
-)
-
 // IsWord reports whether text is the same for each entity. Each later call for it has the same result.
 // A random ID can have the shape of a long word, but is in none of the binaries.
 func (x *Index) IsWord(text string) bool {
 	const short = 6
-	return word.MatchString(text) && !hexWord.MatchString(text) && (len(text) <= short || x.inCode(text))
+	return words.PathWord.MatchString(text) && !words.HexLetters.MatchString(text) && (len(text) <= short || x.inCode(text))
 }
 
 func (x *Index) inCode(text string) bool {

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/words"
 )
 
 // A Kind is a way in which a result can be wrong.
@@ -158,7 +160,7 @@ func diff(want, got Snapshot, copies map[key][]bool) []Difference {
 			d := Difference{Kind: Duplicate, Source: e.Source, Text: describe(e, "", "gets a second copy of", "takes effect twice with")}
 			kind, name, _ := strings.Cut(e.Source, ":")
 			d.Name, d.HasID = "copies of "+name, copies[k][0] && kind+":" == TopicPrefix // only an idempotency key tells a host of a copy
-			d.HasNamedID = d.HasID && slices.ContainsFunc(sortedKeys(e.Row), messageID.MatchString)
+			d.HasNamedID = d.HasID && slices.ContainsFunc(sortedKeys(e.Row), words.MessageID.MatchString)
 			list = append(list, d)
 			copies[k] = copies[k][1:]
 		} else {

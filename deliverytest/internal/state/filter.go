@@ -3,8 +3,9 @@ package state
 import (
 	"cmp"
 	"path"
-	"regexp"
 	"strings"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/words"
 )
 
 // A Filter selects fields, or with an empty field whole sources.
@@ -40,31 +41,18 @@ func matches(pattern, name string) bool {
 	return ok
 }
 
-// attemptWord exists because a right service may count its failures, which the undisturbed run cannot show. The
-// name only selects what may be excused. With another name, such a count fails the test until it is listed in Ignore.
-var attemptWord = regexp.MustCompile(`(?i)(?:^|[_.:])(?:attempt(?:s|ed)?|try|tries|retry|retries|errors?|failures?|refusals?)(?:$|[_:])`)
-
 // IsAttempts reports whether a column, or with an empty field a table, is named like a record of attempts.
 // It leaves the JSON in other columns alone, which may be an event that announces an error.
 func IsAttempts(source, field string) bool {
 	column, _, _ := strings.Cut(field, ".")
-	return IsTable(source) && attemptWord.MatchString(cmp.Or(column, source))
+	return IsTable(source) && words.Attempts.MatchString(cmp.Or(column, source))
 }
 
-// inboxWord exists because the record of a message is a row like any other, but is not its effect. With another name, the
-// record of a late message fails the test, and a message that only leaves its record counts as having an effect.
-var inboxWord = regexp.MustCompile(`(?i)(?:^|[_.:])(?:inbox(?:es)?|processed|handled|consumed|seen|dedup[a-z]*|idempoten[a-z]*)(?:$|[_:])`)
-
 // IsInbox reports whether source is a table that is named like a record of the messages that were handled.
-func IsInbox(source string) bool { return IsTable(source) && inboxWord.MatchString(source) }
-
-// outboxWord covers the relays that never start, poll rarely, or find work only after a fault. Others are known by
-// the answers to their polls. With another name, the test may not wait for such a relay: it then fails for a message
-// that is missing or comes twice, or records a result that has the row and no publish.
-var outboxWord = regexp.MustCompile(`(?i)(?:^|[_.: ])outbox(?:es)?(?:$|[_:])`)
+func IsInbox(source string) bool { return IsTable(source) && words.Inbox.MatchString(source) }
 
 // IsOutbox reports whether source is a table that is named like an outbox.
-func IsOutbox(source string) bool { return IsTable(source) && outboxWord.MatchString(source) }
+func IsOutbox(source string) bool { return IsTable(source) && words.Outbox.MatchString(source) }
 
 // IsTable reports whether source is no topic, call or state.
 func IsTable(source string) bool { return !isSent(source) && !strings.HasPrefix(source, StatePrefix) }

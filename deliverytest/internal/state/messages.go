@@ -3,9 +3,10 @@ package state
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/words"
 )
 
 // This file compares what only messages have: copies, and an order.
@@ -26,19 +27,13 @@ func copiesIn(rows []row) (indices []int) {
 	return indices
 }
 
-var (
-	// messageID matches the fields that identify a message, whatever their values, and entityID those that may.
-	messageID = regexp.MustCompile(`(?i)(?:^|\.)(?:\(id\)|id|(?:x-)?(?:event|message|msg|idempotency)[_-]?(?:id|key|uuid))$`)
-	entityID  = regexp.MustCompile(`(?:^|[_.-])(?i:id|uuid|key|ref)$|[a-z](?:ID|Id|UUID|Key)$`)
-)
-
 // hasID reports whether a message of r has something by which a receiver can know it again: a generated
 // value, or the ID of something that the run has created or given a new state.
 // A field is an ID by its name, or if a row or a message of the test has its value as one.
 func (m *Placeholders) hasID(message row, r Snapshot) bool {
 	moved := transitions(r)
 	isID := func(name, literal string) bool {
-		return entityID.MatchString(name) && !isBlank(literal) && (!m.seeded[literal] || moved[literal])
+		return words.EntityID.MatchString(name) && !isBlank(literal) && (!m.seeded[literal] || moved[literal])
 	}
 	stored := map[string]bool{}
 	for _, text := range strings.Split(m.messages, "\n") { // the row in an outbox may be gone by now
@@ -55,7 +50,7 @@ func (m *Placeholders) hasID(message row, r Snapshot) bool {
 		text := unquote(literal)
 		switch {
 		case isOfEntity(message.Entry, name, r):
-		case messageID.MatchString(name) && !isBlank(literal), isID(name, literal):
+		case words.MessageID.MatchString(name) && !isBlank(literal), isID(name, literal):
 			return true
 		case slices.ContainsFunc(message.parts[name], func(p part) bool { return p.kind == generated }):
 			return true
@@ -89,8 +84,6 @@ func transitions(r Snapshot) map[string]bool {
 	return ids
 }
 
-var versionWord = regexp.MustCompile(`(?i)version|seq|offset|revision`)
-
 // isOfEntity reports whether another message of r has the same value in a field, and differs from e only in its amounts. A receiver
 // could tell the two by a type, a time or a version, but not by those.
 func isOfEntity(e Entry, name string, r Snapshot) bool {
@@ -98,7 +91,7 @@ func isOfEntity(e Entry, name string, r Snapshot) bool {
 		isOther, isTold := false, false
 		for field, literal := range e.Row {
 			if _, isTime := timeOf(literal); other.Row[field] != literal && !strings.HasPrefix(field, headerPrefix) {
-				isOther, isTold = true, isTold || isTime || !number.MatchString(literal) || versionWord.MatchString(field)
+				isOther, isTold = true, isTold || isTime || !number.MatchString(literal) || words.Version.MatchString(field)
 			}
 		}
 		return other.Source == e.Source && other.Row[name] == e.Row[name] && isOther && !isTold
@@ -153,7 +146,7 @@ func (m *Placeholders) isSameEntity(a, b Row) bool {
 	}
 	for name, literal := range a {
 		isGiven := len(literal) > len(`"a"`) && literal[0] == '"' && strings.Contains(m.messages, unquote(literal))
-		if b[name] == literal && !isBlank(literal) && !strings.HasPrefix(name, headerPrefix) && (isGiven || entityID.MatchString(name) || strings.HasPrefix(literal, `"<new `)) {
+		if b[name] == literal && !isBlank(literal) && !strings.HasPrefix(name, headerPrefix) && (isGiven || words.EntityID.MatchString(name) || strings.HasPrefix(literal, `"<new `)) {
 			return true
 		}
 	}

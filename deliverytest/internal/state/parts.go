@@ -6,6 +6,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/words"
 )
 
 // This file splits a value into the parts that are compared exactly, and those that are masked.
@@ -180,7 +182,7 @@ func (m *Placeholders) cut(field, literal, text string, c Clock, varies bool) []
 			return nil
 		}
 		p := m.timePart(field, token, at, max(m.seen[word{field, token}], m.seen[word{field, literal}]), c)
-		switch isNamed := entityID.MatchString(field) || token != text && !strings.Contains(text, " "); {
+		switch isNamed := words.EntityID.MatchString(field) || token != text && !strings.Contains(text, " "); {
 		case p.kind == reading && at.form != "" && at.form != "s" && isNamed: // an ID is made of the clock
 			return []part{{kind: generated, text: token, moment: at}}
 		case varies && at.isNumber && p.kind == instant && !m.isStable(field, token):

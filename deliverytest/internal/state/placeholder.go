@@ -9,6 +9,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/words"
 )
 
 // This file learns which values differ between undisturbed runs. Nothing else is masked,
@@ -253,12 +255,7 @@ func (m *Placeholders) hasNewWord(field, literal string, c Clock) bool {
 	})
 }
 
-var (
-	// A plain word that differs between runs is a decision, and not an ID.
-	decision   = regexp.MustCompile(`^(?:true|false|null|"[A-Z]?[a-z_ ]{0,15}"|"[A-Z_]{1,15}")$`)
-	consonants = regexp.MustCompile(`(?i)[b-df-hj-np-tv-xz]{4}`)
-	number     = regexp.MustCompile(`^(?:-?\d+(?:\.\d+)?|"-?\d+\.\d+"|"\d{1,3}")$`)
-)
+var number = regexp.MustCompile(`^(?:-?\d+(?:\.\d+)?|"-?\d+\.\d+"|"\d{1,3}")$`)
 
 // learn explains the given literals, which the sample a of a field has, and b lacks.
 func (f *habit) learn(literals []string, a, b sample) {
@@ -273,7 +270,7 @@ func (f *habit) learn(literals []string, a, b sample) {
 			f.varies, f.isOpaque = true, f.isOpaque || !f.varies && !slices.ContainsFunc(b.without(a), isAlike)
 		case number.MatchString(literal) && !isID(literal, a, b):
 			amounts = append(amounts, valueOf(literal))
-		case !decision.MatchString(literal) || consonants.MatchString(literal):
+		case !words.StatusValue.MatchString(literal) || words.Unpronounceable.MatchString(literal):
 			f.varies = true
 		}
 	}

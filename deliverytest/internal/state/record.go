@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/words"
 )
 
 // This file turns a result into a recorded file, and compares it with one.
@@ -236,5 +238,5 @@ func (x Recorder) mayBeNew(id string) bool {
 
 // IsIdentity reports whether d is about a key or an ID, by which a service or its consumers may find duplicates.
 func (d Difference) IsIdentity() bool {
-	return d.Field == keyField || messageID.MatchString(d.Field) || entityID.MatchString(d.Field) || IsInbox(d.Source)
+	return d.Field == keyField || words.MessageID.MatchString(d.Field) || words.EntityID.MatchString(d.Field) || IsInbox(d.Source)
 }

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/words"
 )
 
 // This file finds what may be a secret.
@@ -18,7 +20,7 @@ const ShortestSecret = 6
 
 var (
 	// SecretName matches the names of headers and fields that may hold a secret.
-	SecretName = regexp.MustCompile(`(?i:secret|passw|pwd|token|credential|assertion|signature|cookie|authorization|jwt|(?:^|[-_])(?:auth|pass|sig|key|appid)$|(?:api|access|private)key)|[a-z]Key$`)
+	SecretName = words.Secret
 	// setting matches a name with its value, in JSON, XML, a URL or a log.
 	setting = regexp.MustCompile(`([A-Za-z][\w-]*)(?:\\?["']? ?[:=] ?\[?\\?["']?|>)((?:(?i:bearer|basic) )?[^\s"'\\&<>,;\]}?]+)`)
 	// inURL matches a password, or a long part of a path that has a digit.

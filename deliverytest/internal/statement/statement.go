@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/words"
 )
 
 var (
@@ -19,12 +20,9 @@ var (
 )
 
 // A migration repeats statements, as a poll does, and nothing else tells the two apart while a program starts.
-// These match what tools for migrations send, and the tables in which they keep their history. If they miss a slow
+// schemaWork matches what tools for migrations send; see also [words.MigrationHistory]. If it misses a slow
 // migration, a program without a port can count as started too early, or one can run out of its Timeout.
-var (
-	schemaWork = regexp.MustCompile(`(?i)^(?:CREATE|ALTER|DROP)\b|information_schema`)
-	history    = regexp.MustCompile(`(?i)migration|(?:db|schema)_version$`)
-)
+var schemaWork = regexp.MustCompile(`(?i)^(?:CREATE|ALTER|DROP)\b|information_schema`)
 
 // Describe returns the step for a request. Its name is its verb and first table, such as "UPDATE orders".
 //
@@ -47,7 +45,7 @@ func Describe(text, code string) op.Operation {
 	case write.MatchString(o.Shape):
 		o.Kind = op.Write
 	}
-	o.IsMigration = schemaWork.MatchString(o.Shape) || history.MatchString(o.Name.Target)
+	o.IsMigration = schemaWork.MatchString(o.Shape) || words.MigrationHistory.MatchString(o.Name.Target)
 	return o
 }
 

@@ -18,18 +18,13 @@ import (
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/words"
 )
 
 // This file describes a request as a step.
 
 var (
 	number = regexp.MustCompile(`^-?\d{1,10}(?:\.\d+)?$`)
-	// keyName matches the headers and fields by which providers know a repeated request.
-	keyName = regexp.MustCompile(`(?i)^(?:(?:x-|i-twilio-)?idempoten(?:cy|ce|t)[-_]?(?:key|token|id)|paypal-request-id|repeatability-request-id|(?:webhook|svix)-id)$`)
-	// volatileName matches those of the secrets that a client renews.
-	volatileName = regexp.MustCompile(`(?i)token|assertion|signature|cookie|authorization|jwt|(?:^|[-_])sig$`)
-	// presigning matches the parameters that make a URL valid for a while.
-	presigning = regexp.MustCompile(`(?i)^x-(?:amz|goog)-|^expires$`)
 	// oauthGrant matches the values of grant_type in a request for an access token.
 	oauthGrant = regexp.MustCompile(`^(?:client_credentials|password|refresh_token|authorization_code|urn:.*)$`)
 )
@@ -60,10 +55,10 @@ func (h host) describe(r *http.Request, body []byte) (o op.Operation, key string
 		}
 	}
 	for name, values := range query {
-		if d.inspectOuter(name, values[0]); presigning.MatchString(name) || volatileName.MatchString(name) {
+		if d.inspectOuter(name, values[0]); words.PresignParam.MatchString(name) || words.VolatileSecret.MatchString(name) {
 			delete(query, name) // it is no part of the resource
 		}
-		if !presigning.MatchString(name) {
+		if !words.PresignParam.MatchString(name) {
 			d.addField("(query)."+name, strings.Join(values, ","))
 		}
 	}
@@ -101,7 +96,7 @@ type description struct {
 
 // inspectOuter looks at a header, a parameter, or an outer field of the body. A key further down is that of something else.
 func (d *description) inspectOuter(name, value string) {
-	if keyName.MatchString(name) && value != "" {
+	if words.IdempotencyKey.MatchString(name) && value != "" {
 		d.keys = append(d.keys, value)
 	}
 	d.isForToken = d.isForToken || name == "grant_type" && oauthGrant.MatchString(value)
@@ -110,8 +105,8 @@ func (d *description) inspectOuter(name, value string) {
 
 // inspect notes a value that is named like a secret. An amount of tokens is none.
 func (d *description) inspect(name, value string) {
-	isVolatile := volatileName.MatchString(name)
-	if value == "" || keyName.MatchString(name) || !state.SecretName.MatchString(name) || isVolatile && number.MatchString(value) {
+	isVolatile := words.VolatileSecret.MatchString(name)
+	if value == "" || words.IdempotencyKey.MatchString(name) || !state.SecretName.MatchString(name) || isVolatile && number.MatchString(value) {
 		return
 	}
 	value = value[strings.LastIndex(value, " ")+1:] // without a scheme such as Bearer
@@ -144,7 +139,7 @@ func (d *description) walk(name string, value any) {
 		}
 	case map[string]any:
 		for field, element := range value {
-			if state.SecretName.MatchString(name) && !volatileName.MatchString(name) {
+			if state.SecretName.MatchString(name) && !words.VolatileSecret.MatchString(name) {
 				field = name
 			}
 			d.walk(field, element)

@@ -1,0 +1,354 @@
+// Package words holds the word lists by which the library guesses a meaning from a name that a
+// user or a tool has chosen, such as the name of a table, a column, a header or a host.
+//
+// A name proves nothing about behavior, so each list can be wrong in two directions: it can match
+// a name by mistake, and it can miss a name. The comment of each list says what the list decides,
+// and what follows from either error.
+//
+// To add a list, declare it with define, and give it examples and counterexamples. TestLists
+// checks them. The grammar of SQL or of a protocol, and the fixed names of a library's API, are
+// not guesses and do not belong here.
+package words
+
+import "regexp"
+
+// Tables and columns.
+
+// Attempts matches the name of a table or column that records failed attempts, such as
+// "retry_count". A correct service may count its failures, which a fault-free run never shows, so
+// the library may tolerate a difference there after a fault.
+//
+// A wrong match can hide a wrong value in that table or column. After a miss, a harmless counter
+// fails the test until the user lists the counter in Ignore.
+var Attempts = define(list{
+	pattern: `(?i)(?:^|[_.:])(?:attempt(?:s|ed)?|try|tries|retry|retries|errors?|failures?|refusals?)(?:$|[_:])`,
+
+	examples:        []string{"attempts", "retry_count", "last_error", "billing.failures", "redis:tries:*"},
+	counterexamples: []string{"country", "entries", "retryCount", "errors.orders"},
+})
+
+// Inbox matches the name of a table in which an idempotent consumer records the messages that it
+// has handled. A row there is bookkeeping, and does not count as an effect of its message.
+//
+// After a wrong match, an extra row in that table can be tolerated, and a message that writes only
+// to that table counts as having no effect. After a miss, the record of an out-of-order message
+// fails the test, and a message that leaves only its record counts as having an effect.
+var Inbox = define(list{
+	pattern: `(?i)(?:^|[_.:])(?:inbox(?:es)?|processed|handled|consumed|seen|dedup[a-z]*|idempoten[a-z]*)(?:$|[_:])`,
+
+	examples:        []string{"inbox", "processed_events", "app.idempotency_keys", "redis:dedupe:*"},
+	counterexamples: []string{"unprocessed", "events", "inbox.orders"},
+})
+
+// Outbox matches the name of the table of a transactional outbox. The library waits for a relay to
+// publish the rows of such a table. It recognizes most relays by the responses to their polls, and
+// needs the name for a relay that never starts, polls rarely, or finds work only after a fault.
+//
+// After a wrong match, the test waits for a relay that does not exist, and can fail because
+// nothing is published. After a miss, the test may not wait for the relay. It then fails for a
+// missing or duplicate message, or writes a golden file that has the row but not the message.
+var Outbox = define(list{
+	pattern: `(?i)(?:^|[_.: ])outbox(?:es)?(?:$|[_:])`,
+
+	examples:        []string{"outbox", "order_outbox", "app.outbox_events"},
+	counterexamples: []string{"pending_events", "outboxed", "outbox.orders"},
+})
+
+// LastUse matches the name of a time column that only records when a row was last used, such as
+// "last_seen_at". If a scenario fails for such a column, the report suggests Ignore, not Accept.
+//
+// A wrong match or a miss changes the advice and the grouping of failures, but never a verdict.
+var LastUse = define(list{
+	pattern: `(?i)last|seen|used|access|activ|heartbeat|touch|updated|visit|ping`,
+
+	examples:        []string{"last_login", "updated_at", "heartbeatAt"},
+	counterexamples: []string{"paid_at", "created_at", "expires_at"},
+})
+
+// MigrationHistory matches the name of the table in which a migration tool lists the migrations
+// that it has applied. A migration repeats its statements on that table, as a poll does, and only
+// the name tells the two apart while a program starts.
+//
+// After a wrong match, a poll of that table counts as a migration that is still running, so the
+// program may never count as started. After a miss of a slow migration, a program without a port
+// can count as started too early, or a program can run out of its Timeout.
+var MigrationHistory = define(list{
+	pattern: `(?i)migration|(?:db|schema)_version$`,
+
+	examples:        []string{"schema_migrations", "goose_db_version", "public.schema_version"},
+	counterexamples: []string{"orders", "app_version", "schema_versions"},
+})
+
+// Messages.
+
+// MessageID matches the name of a message's field that identifies the message itself, whatever
+// its value is. A consumer can deduplicate by such a field, so the library tolerates a duplicate
+// that has one if a relay, or a publisher that got no confirmation, has to send the message again.
+//
+// A wrong match can hide a duplicate that no consumer could detect. After a miss, a harmless
+// duplicate can fail the test until the user accepts it.
+var MessageID = define(list{
+	pattern: `(?i)(?:^|\.)(?:\(id\)|id|(?:x-)?(?:event|message|msg|idempotency)[_-]?(?:id|key|uuid))$`,
+
+	examples:        []string{"id", "(id)", "event_id", "meta.messageId", "(header).x-idempotency-key"},
+	counterexamples: []string{"order_id", "paid", "id.kind"},
+})
+
+// EntityID matches the name of a field or column that holds the ID of any entity, such as
+// "order_id". The name is a sign that a consumer can detect a duplicate, that two messages are
+// about one entity and must stay in order, and that a Unix time in the field is a generated ID.
+//
+// A wrong match can hide a duplicate, or demand an order of unrelated messages. After a miss, a
+// harmless duplicate can fail the test, and messages that are out of order can pass.
+var EntityID = define(list{
+	pattern: `(?:^|[_.-])(?i:id|uuid|key|ref)$|[a-z](?:ID|Id|UUID|Key)$`,
+
+	examples:        []string{"id", "order_id", "orderID", "payment.ref", "partitionKey"},
+	counterexamples: []string{"paid", "monkey", "order_ids"},
+})
+
+// Version matches the name of a numeric field by which a consumer can tell two messages about one
+// entity apart. If two messages share an ID and differ only in other numbers, such as amounts, then
+// the ID is the entity's, and a consumer cannot deduplicate by it.
+//
+// A wrong match can hide a duplicate that no consumer could detect. After a miss, a harmless
+// duplicate can fail the test until the user accepts it.
+var Version = define(list{
+	pattern: `(?i)version|seq|offset|revision`,
+
+	examples:        []string{"version", "meta.sequence", "rowRevision"},
+	counterexamples: []string{"cents", "quantity", "rev"},
+})
+
+// IDHeader matches the most common names of the header that carries a message's ID. If the broker
+// gives a message no ID, the library uses the value of that header as the ID.
+//
+// After a wrong match, an unrelated header is compared as the ID, and can hide a duplicate. After
+// a miss, a header whose value differs between runs is not compared at all, so a message that is
+// sent again with a new ID looks like a duplicate, and a duplicate seems to have no ID.
+var IDHeader = define(list{
+	pattern: `(?i)^(?:x-)?(?:(?:message|event|outbox|ce)[-_.]?)?id$`,
+
+	examples:        []string{"id", "X-Message-Id", "outbox-id", "ce_id"},
+	counterexamples: []string{"trace-id", "correlation-id", "msg-id"},
+})
+
+// FallbackIDHeader matches further names of the header that carries a message's ID, most of them
+// set by libraries. It applies only if no header of the message matches [IDHeader].
+//
+// After a wrong match, an unrelated header is compared as the ID, and can hide a duplicate. After
+// a miss, the message seems to have no ID, so a harmless duplicate can fail the test.
+var FallbackIDHeader = define(list{
+	pattern: `(?i)^(?:x-)?(?:_watermill_message_uuid|(?:nats-)?msg[-_.]?id|cloudevents[:_]id|idempotency[-_.]?key)$`,
+
+	examples:        []string{"_watermill_message_uuid", "Nats-Msg-Id", "cloudEvents:id", "Idempotency-Key"},
+	counterexamples: []string{"trace-id", "request-id", "message-id"},
+})
+
+// FailureTopic matches the name of a topic or queue that gets messages only after an error, such as
+// a dead-letter queue. The library tells the user about each subscription to which the test sends
+// nothing, and leaves such a topic out.
+//
+// After a wrong match, the user is not told of an untested consumer. After a miss, the user is told
+// of a subscription that needs no test.
+var FailureTopic = define(list{
+	pattern: `(?i)(?:^|[^a-z])(?:retry|retries|dlq|dlt|dlx|dead[-_.]?letters?|dead|poison)(?:$|[^a-z])`,
+
+	examples:        []string{"orders.DLT", "orders-retry-5s", "dead_letters"},
+	counterexamples: []string{"deadlines", "payment.failed"},
+})
+
+// ReplySubject matches the start of a NATS subject on which a client gets the responses to its
+// requests: any prefix, and then the random token of 22 characters that the client adds.
+//
+// After a wrong match, a subscription of the service is not counted as a consumer. After a miss, a
+// response counts as a message that the service has published or consumed.
+var ReplySubject = define(list{
+	pattern: `^.+?\.[0-9A-Za-z]{22}\b`,
+
+	examples:        []string{"_INBOX.aB3dE5gH7jK9mN1pQ3sT5v", "shop.replies.aB3dE5gH7jK9mN1pQ3sT5v.*"},
+	counterexamples: []string{"orders.placed", "orders.aB3dE5gH7jK9mN1pQ3sT5vX", "aB3dE5gH7jK9mN1pQ3sT5v"},
+})
+
+// Values that differ between runs.
+
+// StatusValue matches a JSON literal that looks like a choice of the code, such as "paid" or true,
+// and not like a generated ID. If such a value differs between fault-free runs, the library does
+// not replace it by a placeholder, unless it also matches [Unpronounceable].
+//
+// After a wrong match, a random ID makes the test fail because its runs are not repeatable. After a
+// miss, a status that differs between fault-free runs is not compared.
+var StatusValue = define(list{
+	pattern: `^(?:true|false|null|"[A-Z]?[a-z_ ]{0,15}"|"[A-Z_]{1,15}")$`,
+
+	examples:        []string{`true`, `"paid"`, `"In transit"`, `"NOT_FOUND"`},
+	counterexamples: []string{`"k3j2h"`, `"aBcDe"`, `"abcdefghijklmnop"`, `17`},
+})
+
+// Unpronounceable matches a text with four consonants in a row. If a short text of letters differs
+// between fault-free runs, the library takes such a run for a sign of a random ID.
+//
+// After a wrong match, a status that differs between fault-free runs is not compared. After a miss,
+// a random ID can make the test fail because its runs are not repeatable.
+var Unpronounceable = define(list{
+	pattern: `(?i)[b-df-hj-np-tv-xz]{4}`,
+
+	examples:        []string{`"xkqzab"`, `"AQWRT"`},
+	counterexamples: []string{`"shipped"`, `"FAILED"`},
+})
+
+// URL paths and keys.
+
+// PathWord matches a segment of a URL path or of a Redis key that looks the same for each entity,
+// such as "users" or "v1". Such a segment may become part of the name of an operation or of a key
+// pattern. Any other segment is taken for an ID, and in a URL also for a possible secret.
+//
+// After a wrong match, an ID gets into a name, so that the name can change between runs. After a
+// miss, different endpoints or keys share one name.
+var PathWord = define(list{
+	pattern: `^(?:[-_.:$]?(?:[A-Z]?[a-z]{2,16}|[A-Z]{2,5}\b|v\d\d?(?:\.\d|(?:alpha|beta)\d?)?\b|oauth2))+$`,
+
+	examples:        []string{"users", "payment_intents", "sendMessage", "v1", "v2beta1", "oauth2"},
+	counterexamples: []string{"42", "o1", "cus_9s6XKz", "a"},
+})
+
+// HexLetters matches a hexadecimal ID that happens to have no digit. Such a segment of a URL path
+// or of a Redis key is taken for an ID, although it matches [PathWord].
+//
+// After a wrong match, a real word such as "facade" is left out of an operation's name. After a
+// miss, an ID gets into a name, so that the name can change between runs.
+var HexLetters = define(list{
+	pattern: `^[a-f]{6,}$`,
+
+	examples:        []string{"deadbeef", "cafeba"},
+	counterexamples: []string{"feed", "orders"},
+})
+
+// HTTP requests and secrets.
+
+// IdempotencyKey matches the name of a header, query parameter or body field by which an HTTP API
+// recognizes a repeated request. A stubbed API applies only the first request with each key.
+//
+// A wrong match hides a request that a real API would apply twice. After a miss, a correct retry
+// fails the test as a duplicate.
+var IdempotencyKey = define(list{
+	pattern: `(?i)^(?:(?:x-|i-twilio-)?idempoten(?:cy|ce|t)[-_]?(?:key|token|id)|paypal-request-id|repeatability-request-id|(?:webhook|svix)-id)$`,
+
+	examples:        []string{"Idempotency-Key", "idempotency_token", "PayPal-Request-Id", "svix-id"},
+	counterexamples: []string{"X-Request-Id", "key", "idempotency"},
+})
+
+// Secret matches the name of a header, field or setting that may hold a secret. The library hides
+// the value in reports and in golden files, unless the test's own messages or rows contain it.
+//
+// After a wrong match, a harmless value is hidden, and a golden file does not show a change to it.
+// After a miss, a secret can appear in the test's output or in a golden file.
+var Secret = define(list{
+	pattern: `(?i:secret|passw|pwd|token|credential|assertion|signature|cookie|authorization|jwt|(?:^|[-_])(?:auth|pass|sig|key|appid)$|(?:api|access|private)key)|[a-z]Key$`,
+
+	examples:        []string{"client_secret", "Authorization", "DB_PASSWORD", "x-api-key", "signingKey"},
+	counterexamples: []string{"author", "passenger", "keyword", "monkey"},
+})
+
+// VolatileSecret matches the name of a secret in an HTTP request that a correct client may renew
+// at any time, such as an access token. The library does not compare the value between runs.
+//
+// A wrong match can hide a wrong value in a request. After a miss, a renewed secret can be
+// reported as a difference.
+var VolatileSecret = define(list{
+	pattern: `(?i)token|assertion|signature|cookie|authorization|jwt|(?:^|[-_])sig$`,
+
+	examples:        []string{"access_token", "Authorization", "X-Hub-Signature", "sig"},
+	counterexamples: []string{"password", "api_key", "signal"},
+})
+
+// PresignParam matches the name of a query parameter that makes a presigned URL valid for a while.
+// The library leaves the parameter out when it compares requests.
+//
+// A wrong match hides a wrong value of the parameter. After a miss, two uploads to one presigned
+// URL can count as requests for two resources.
+var PresignParam = define(list{
+	pattern: `(?i)^x-(?:amz|goog)-|^expires$`,
+
+	examples:        []string{"X-Amz-Date", "x-goog-signature", "Expires"},
+	counterexamples: []string{"expires_in", "uploadId"},
+})
+
+// Network addresses.
+
+// PortSetting matches an environment variable or a flag that is named like a port, together with
+// its value. The first group of a match is the port. The sandbox lets a program connect to that
+// port on the loopback interface, because the test has passed the port to the program.
+//
+// A wrong match lets the program connect to a local port that the test did not mean to provide.
+// After a miss, the connection is refused and fails the test until the user adds a route.
+var PortSetting = define(list{
+	pattern: `(?:(?:^|[^A-Za-z])(?i:(?:pg)?port)|[a-z]Port)(?:[_.-]\w+|\d)?"?[=: ] ?"?(\d+)\b`,
+
+	examples:        []string{"SMTP_PORT=2525", "PGPORT=5433", "-port 8080", `{"adminPort": 9000}`},
+	counterexamples: []string{"REPORT_INTERVAL=30", "PORT=http", "SUPPORT=1"},
+})
+
+// TelemetryPort matches the decimal number of a port on which a telemetry collector usually
+// listens. The sandbox refuses a connection to such a port without failing the test: an exporter
+// connects at any time, so the failure would be flaky. Ports that other servers often use are left
+// out.
+//
+// After a wrong match, a connection is refused and the test does not fail for it. After a miss, the
+// test can fail until the user adds a route.
+var TelemetryPort = define(list{
+	pattern: `^(?:4317|4318|55680|55681` + // OpenTelemetry
+		`|5775|5778|6831|6832|14250|14268|9411` + // Jaeger and Zipkin
+		`|8125|8126` + // StatsD and Datadog
+		`|514|12201|24224)$`, // syslog, GELF and Fluentd
+
+	examples:        []string{"4317", "9411", "8125", "514"},
+	counterexamples: []string{"8200", "9090", "43170", "0"},
+})
+
+// TelemetryHost matches the host name of a telemetry service, or the path of the Unix socket of a
+// logging agent. The sandbox refuses a connection to it without failing the test: an exporter
+// connects at any time, so the failure would be flaky.
+//
+// After a wrong match, a connection is refused and the test does not fail for it. After a miss, the
+// test can fail until the user adds a route.
+var TelemetryHost = define(list{
+	pattern: `(?:^|\.)(?:sentry\.io|datadoghq\.(?:com|eu)|newrelic\.com|nr-data\.net|honeycomb\.io|grafana\.net|bugsnag\.com|rollbar\.com)$` +
+		`|^/(?:dev/log$|(?:var/)?run/(?:syslog$|log$|datadog/|systemd/journal/))`,
+
+	examples:        []string{"o1.ingest.sentry.io", "api.datadoghq.eu", "/dev/log", "/var/run/datadog/apm.socket"},
+	counterexamples: []string{"notsentry.io", "sentry.io.example", "/run/postgresql/.s.PGSQL.5432"},
+})
+
+// Files.
+
+// NonInputDir matches the name of a directory that is large and holds nothing that a program under
+// test reads. The library does not register its files with the cache of go test.
+//
+// After a wrong match, go test can repeat a cached pass although a file in the directory has
+// changed. After a miss, the test spends time on listing the directory, and is cached less often.
+var NonInputDir = define(list{
+	pattern: `^(?:\.git|\.hg|\.jj|\.svn|node_modules|vendor)$`,
+
+	examples:        []string{".git", "node_modules", "vendor"},
+	counterexamples: []string{".github", "migrations", "vendors"},
+})
+
+// A list is the definition of one word list, with the names that test it.
+type list struct {
+	// pattern is the regular expression that matches the names on the list.
+	pattern string
+	// examples holds names that the pattern must match.
+	examples []string
+	// counterexamples holds names that the pattern must not match.
+	counterexamples []string
+}
+
+// lists holds the definition of every word list, so that a test can check all of their examples.
+var lists []list
+
+// define registers a word list for the test of its examples, and returns its compiled pattern.
+func define(l list) *regexp.Regexp {
+	lists = append(lists, l)
+	return regexp.MustCompile(l.pattern)
+}
