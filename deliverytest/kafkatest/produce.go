@@ -17,6 +17,7 @@ import (
 // A publish is a record of a request.
 type publish struct {
 	op.Message
+	name    op.Name
 	after   op.After
 	outcome op.Outcome
 	// isStopped reports whether its topic is in StopAt.
@@ -32,33 +33,47 @@ func (c *client) produce(x *exchange, request *kmsg.ProduceRequest) ([]byte, err
 	acks := request.Acks
 	risk := map[int16]op.Risk{0: op.Unconfirmed, 1: op.Transient}[acks] // with 1, only the leader has it
 	verdict := op.Pass
-	for i := 0; i < len(publishes) && verdict == op.Pass; i++ {
-		verdict, publishes[i].after = c.gate.Before(op.Publishing(publishes[i].Message, risk))
+	var asked []*publish
+	for _, p := range publishes {
+		o := op.Publishing(p.Message, risk)
+		p.name = o.Name
+		verdict, p.after = c.gate.Before(o)
+		asked = append(asked, p)
+		if verdict != op.Pass {
+			break
+		}
 	}
 	var answer []byte
-	if verdict == op.Pass {
+	switch verdict {
+	case op.Pass:
 		if acks == 0 { // the test needs to know when it is stored
 			request.Acks = 1
 		}
 		answer, err = c.store(x, request, publishes)
-	}
-	for _, p := range publishes {
-		if p.after != nil && p.after(op.Response{Outcome: p.outcome}) != op.Pass {
-			verdict = op.Cut
-		}
-	}
-	switch verdict {
 	case op.Cut:
-		return nil, net.ErrClosed
+		err = net.ErrClosed
 	case op.Fail:
 		answer = pretend(x, request, kerr.UnknownServerError.Code) // no client retries this, so it reaches the service
 	case op.Lose, op.Misroute:
 		answer = pretend(x, request, 0)
+	default:
+		op.RefuseVerdict(c.gate, verdict, asked[len(asked)-1].name)
+		err = net.ErrClosed
 	}
-	if acks == 0 {
+	for _, p := range asked {
+		switch verdict := p.after(op.Response{Outcome: p.outcome}); verdict {
+		case op.Pass:
+		case op.Fail, op.Cut:
+			err = net.ErrClosed
+		default:
+			op.RefuseVerdict(c.gate, verdict, p.name)
+			err = net.ErrClosed
+		}
+	}
+	if err != nil || acks == 0 {
 		return nil, err
 	}
-	return answer, err
+	return answer, nil
 }
 
 // store passes a request to kfake, and returns the answer.

@@ -32,7 +32,7 @@ type connection struct {
 
 	awaitedMu sync.Mutex
 	// awaited holds the publishes that a stream has yet to answer, by the subject for that answer.
-	awaited map[string]op.After
+	awaited map[string]pendingPublish
 }
 
 // An operation is a line of the protocol, with the message that follows some.
@@ -81,7 +81,7 @@ func (c *client) Serve(_ context.Context, conn net.Conn) {
 	if err != nil {
 		return
 	}
-	x := &connection{client: c, conn: conn, upstream: upstream, awaited: map[string]op.After{}}
+	x := &connection{client: c, conn: conn, upstream: upstream, awaited: map[string]pendingPublish{}}
 	c.mu.Lock()
 	c.connections++
 	x.number = c.connections
@@ -109,8 +109,8 @@ func (c *client) Serve(_ context.Context, conn net.Conn) {
 	<-ended
 	upstream.Close()
 	disconnect()
-	for _, after := range x.awaited {
-		after(op.Response{})
+	for _, p := range x.awaited {
+		p.after(op.Response{})
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -273,13 +273,14 @@ const lateness = 8 * time.Second
 // deliver returns what the client gets for a message of the server.
 func (x *connection) deliver(o operation) operation {
 	o.renameHeader(hiddenID, jetstream.MsgIDHeader)
-	switch x.noteMessage(o) {
-	case op.Cut:
-		x.conn.Close()
-	case op.Fail:
-		late := o.raw
-		time.AfterFunc(lateness, func() { x.conn.Write(late) })
-		o.raw = nil
+	x.awaitedMu.Lock()
+	p, isAwaited := x.awaited[o.args[0]]
+	delete(x.awaited, o.args[0])
+	x.awaitedMu.Unlock()
+	if !isAwaited {
+		x.noteMessage(o)
+	} else if !x.finishPublish(p, o) {
+		return operation{}
 	}
 	if reply := o.args[len(o.args)-1]; strings.HasPrefix(reply, ackPrefix) {
 		return o.withSubject(reply, x.shownReceipt(o, reply))
@@ -287,19 +288,10 @@ func (x *connection) deliver(o operation) operation {
 	return o
 }
 
-// noteMessage returns the verdict on a message of the server, which may be the answer to a publish.
-func (x *connection) noteMessage(o operation) op.Verdict {
+// noteMessage records a message from the server that is not the response to a publish.
+func (x *connection) noteMessage(o operation) {
 	subject, reply := o.args[0], strings.Join(o.args[min(2, len(o.args)):], "")
-	x.awaitedMu.Lock()
-	after := x.awaited[subject]
-	delete(x.awaited, subject)
-	x.awaitedMu.Unlock()
-	var stored jetstream.PubAck
 	switch {
-	case after != nil && json.Unmarshal(o.body, &stored) == nil && stored.Sequence > 0 && !stored.Duplicate:
-		return after(op.Response{Outcome: op.Stored, Delay: lateness})
-	case after != nil:
-		return after(op.Response{Delay: lateness})
 	case strings.HasPrefix(reply, ackPrefix):
 		x.gate.Note("is delivered a message to " + subject)
 		x.mu.Lock()
@@ -319,5 +311,4 @@ func (x *connection) noteMessage(o operation) op.Verdict {
 			x.mu.Unlock()
 		}
 	}
-	return op.Pass
 }

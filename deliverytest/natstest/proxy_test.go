@@ -3,6 +3,7 @@ package natstest
 import (
 	"bufio"
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -15,34 +16,58 @@ import (
 )
 
 func TestProxy(t *testing.T) {
-	err := optest.TestProxy(backend, optest.Probe{
-		Write: func(c op.Client, addr string) error {
-			ctx, cancel := context.WithCancel(context.Background())
-			defer cancel()
-			if _, err := c.(*client).js.CreateStream(ctx, jetstream.StreamConfig{Name: "t"}); err != nil {
-				return err
+	confirmed := func(conn *nats.Conn) error {
+		js, err := jetstream.New(conn, jetstream.WithDefaultTimeout(lateness/2))
+		if err == nil {
+			_, err = js.Publish(context.Background(), "t", nil)
+		}
+		return err
+	}
+	unconfirmed := func(conn *nats.Conn) error {
+		return errors.Join(conn.Publish("t", nil), conn.Flush())
+	}
+	for _, test := range []struct {
+		name    string
+		storage jetstream.StorageType
+		publish func(*nats.Conn) error
+	}{
+		{"confirmed", jetstream.FileStorage, confirmed},
+		{"transient", jetstream.MemoryStorage, confirmed},
+		{"unconfirmed", jetstream.FileStorage, unconfirmed},
+	} {
+		probe := optest.Probe{
+			Write: func(c op.Client, addr string) error {
+				config := jetstream.StreamConfig{Name: "t", Storage: test.storage}
+				if _, err := c.(*client).js.CreateStream(context.Background(), config); err != nil {
+					return err
+				}
+				conn, err := nats.Connect(addr, nats.NoReconnect(), nats.Timeout(patience))
+				if err != nil {
+					return err
+				}
+				defer conn.Close()
+				return test.publish(conn)
+			},
+			Count: func(c op.Client, _ string) (int, error) {
+				// A further message is stored after any unconfirmed message that is still on its way.
+				ack, err := c.(*client).js.Publish(context.Background(), "t", nil)
+				if err != nil {
+					return 0, err
+				}
+				return int(ack.Sequence) - 1, nil
+			},
+			Supports:      []op.Verdict{op.Lose, op.Misroute},
+			IsUnconfirmed: test.name == "unconfirmed",
+		}
+		if !probe.IsUnconfirmed {
+			probe.Errors = map[op.Verdict]string{op.Fail: op.InjectedFailure}
+		}
+		t.Run(test.name, func(t *testing.T) {
+			t.Parallel()
+			if err := optest.TestProxy(backend, probe); err != nil {
+				t.Error(err)
 			}
-			conn, err := nats.Connect(addr, nats.NoReconnect())
-			if err != nil {
-				return err
-			}
-			defer conn.Close()
-			js, err := jetstream.New(conn, jetstream.WithDefaultTimeout(lateness/2))
-			if err == nil {
-				_, err = js.Publish(ctx, "t", nil)
-			}
-			return err
-		},
-		Count: func(c op.Client, _ string) (int, error) {
-			streams, err := c.(*client).streams()
-			if len(streams) == 0 {
-				return 0, fmt.Errorf("no stream: %v", err)
-			}
-			return int(streams[0].State.Msgs), nil
-		},
-	})
-	if err != nil {
-		t.Error(err)
+		})
 	}
 }
 

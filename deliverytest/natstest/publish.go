@@ -9,6 +9,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	natsd "github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go"
@@ -93,34 +94,80 @@ func (x *connection) publish(o operation) error {
 	publishing := op.Publishing(m, risk)
 	publishing.Text = "publish " + subject
 	verdict, after := x.gate.Before(publishing)
-	switch {
-	case verdict == op.Pass && reply == "":
-		if err = x.pass(o, stream, isStopped); after(op.Response{Outcome: success}) == op.Cut {
+	switch verdict {
+	case op.Pass:
+		if reply != "" {
+			x.awaitedMu.Lock()
+			x.awaited[reply] = pendingPublish{publishing.Name, success, after}
+			x.awaitedMu.Unlock()
+			return x.pass(o, stream, isStopped)
+		}
+		err = x.pass(o, stream, isStopped)
+		switch verdict := after(op.Response{Outcome: success}); verdict {
+		case op.Pass, op.Fail: // There is no response that Fail could withhold.
+			return err
+		case op.Cut:
+			return net.ErrClosed
+		default:
+			op.RefuseVerdict(x.gate, verdict, publishing.Name)
 			return net.ErrClosed
 		}
-		return err
-	case verdict == op.Pass:
-		x.awaitedMu.Lock()
-		x.awaited[reply] = func(response op.Response) op.Verdict {
-			if response.Outcome == op.Stored {
-				response.Outcome = success
-			}
-			return after(response)
-		}
-		x.awaitedMu.Unlock()
-		return x.pass(o, stream, isStopped)
-	}
-	after(op.Response{})
-	switch {
-	case verdict == op.Cut:
+	case op.Cut:
+		after(op.Response{})
 		return net.ErrClosed
-	case reply == "":
-		return nil
-	case verdict == op.Fail:
+	case op.Fail:
+		after(op.Response{})
+		if reply == "" {
+			return nil
+		}
 		return x.admin.Publish(reply, []byte(refusal))
+	case op.Lose, op.Misroute:
+		after(op.Response{})
+		if reply == "" {
+			return nil
+		}
+		answer, err := json.Marshal(jetstream.PubAck{Stream: stream.Name, Sequence: stream.State.LastSeq + 1})
+		return errors.Join(err, x.admin.Publish(reply, answer))
+	default:
+		op.RefuseVerdict(x.gate, verdict, publishing.Name)
+		after(op.Response{})
+		return net.ErrClosed
 	}
-	answer, err := json.Marshal(jetstream.PubAck{Stream: stream.Name, Sequence: stream.State.LastSeq + 1})
-	return errors.Join(err, x.admin.Publish(reply, answer))
+}
+
+// A pendingPublish is a publish that has been forwarded to a stream, and that the stream has not
+// confirmed or rejected yet.
+type pendingPublish struct {
+	// name is the name of the publish operation.
+	name op.Name
+
+	// success is the outcome that the gate is told if the stream stores the message.
+	success op.Outcome
+
+	// after reports the stream's response to the gate.
+	after op.After
+}
+
+// finishPublish reports o, the stream's response to the publish p, to the gate, and carries out the
+// gate's verdict on the response. It reports whether the client is to get the response now.
+func (x *connection) finishPublish(p pendingPublish, o operation) bool {
+	response := op.Response{Delay: lateness}
+	var stored jetstream.PubAck
+	if json.Unmarshal(o.body, &stored) == nil && stored.Sequence > 0 && !stored.Duplicate {
+		response.Outcome = p.success
+	}
+	switch verdict := p.after(response); verdict {
+	case op.Pass:
+		return true
+	case op.Fail:
+		time.AfterFunc(lateness, func() { x.conn.Write(o.raw) })
+	case op.Cut:
+		x.conn.Close()
+	default:
+		op.RefuseVerdict(x.gate, verdict, p.name)
+		x.conn.Close()
+	}
+	return false
 }
 
 // hasConsumer reports whether any consumer of a stream takes a subject.

@@ -32,25 +32,45 @@ func TestProxy(t *testing.T) {
 		}
 		return use(ch, q)
 	}
-	err := optest.TestProxy(backend, optest.Probe{
-		Write: func(c op.Client, addr string) error {
-			return withQueue(c, addr, func(ch *amqp.Channel, q amqp.Queue) error {
+	for _, test := range []struct {
+		name                     string
+		isConfirmed, isMandatory bool
+		mode                     uint8
+		errors                   map[op.Verdict]string
+	}{
+		{"confirmed", true, false, amqp.Persistent, map[op.Verdict]string{op.Fail: "not confirmed"}},
+		{"mandatory and transient", true, true, amqp.Transient, map[op.Verdict]string{op.Misroute: "NO_ROUTE"}},
+		{"unconfirmed", false, false, amqp.Persistent, nil},
+	} {
+		publish := func(ch *amqp.Channel, q amqp.Queue) error {
+			returns := ch.NotifyReturn(make(chan amqp.Return, 1))
+			if test.isConfirmed {
 				if err := ch.Confirm(false); err != nil {
 					return err
 				}
-				confirmation, err := ch.PublishWithDeferredConfirm("", q.Name, false, false, amqp.Publishing{DeliveryMode: amqp.Persistent})
-				if err == nil && !confirmation.Wait() {
-					return errors.New("not confirmed")
-				}
+			}
+			message := amqp.Publishing{DeliveryMode: test.mode}
+			confirmation, err := ch.PublishWithDeferredConfirm("", q.Name, test.isMandatory, false, message)
+			switch {
+			case err != nil, !test.isConfirmed:
 				return err
-			})
-		},
-		Count: func(c op.Client, addr string) (n int, err error) {
-			err = withQueue(c, addr, func(_ *amqp.Channel, q amqp.Queue) error { n = q.Messages; return nil })
-			return n, err
-		},
-	})
-	if err != nil {
-		t.Error(err)
+			case !confirmation.Wait():
+				return errors.New("not confirmed")
+			case len(returns) > 0:
+				return errors.New((<-returns).ReplyText)
+			}
+			return nil
+		}
+		err := optest.TestProxy(backend, optest.Probe{
+			Write: func(c op.Client, addr string) error { return withQueue(c, addr, publish) },
+			Count: func(c op.Client, _ string) (int, error) { return c.(*client).length("q") },
+
+			Supports:      []op.Verdict{op.Lose, op.Misroute},
+			Errors:        test.errors,
+			IsUnconfirmed: !test.isConfirmed,
+		})
+		if err != nil {
+			t.Errorf("%s: %v", test.name, err)
+		}
 	}
 }

@@ -28,6 +28,7 @@ type confirms struct {
 // A publish is one that the broker has yet to confirm.
 type publish struct {
 	route
+	name                    op.Name
 	verdict                 op.Verdict
 	isMandatory, isReturned bool
 	// wouldBeTaken reports whether it is stopped, and a queue would otherwise take it.
@@ -66,7 +67,9 @@ func (x *connection) publish(r request) error {
 	var after op.After
 	m := op.Message{Topic: topicOf(p.exchange, p.key), ID: h.messageID, Body: body}.WithHeaders(h.readable())
 	isStopped := op.Stops(x.gate, m.Topic)
-	p.verdict, after = x.gate.Before(op.Publishing(m, risk))
+	o := op.Publishing(m, risk)
+	p.name = o.Name
+	p.verdict, after = x.gate.Before(o)
 	p.finish = sync.OnceValue(func() op.Verdict {
 		x.mu.Lock()
 		outcome := p.outcome()
@@ -85,6 +88,9 @@ func (x *connection) publish(r request) error {
 			exchange, p.wouldBeTaken = x.prefix+anchor, len(x.destinations(p.route)) > 0
 		}
 		x.mu.Unlock()
+	default:
+		op.RefuseVerdict(x.gate, p.verdict, p.name)
+		return errRefused
 	}
 	frames := append([]frame{call(basicPublish).short(0).shortString(exchange).shortString(p.key).octet(mandatory).on(r.channel)}, content...)
 	x.mu.Lock()
@@ -114,10 +120,17 @@ func (x *connection) publish(r request) error {
 // confirm returns what the client gets for the broker's answer to p, if anything.
 func (x *connection) confirm(channel uint16, p *publish) *frame {
 	answer := p.answer
-	switch verdict := p.finish(); {
-	case verdict != op.Pass:
+	switch verdict := p.finish(); verdict {
+	case op.Pass:
+	case op.Fail, op.Cut:
 		x.conn.Close()
 		return nil
+	default:
+		op.RefuseVerdict(x.gate, verdict, p.name)
+		x.conn.Close()
+		return nil
+	}
+	switch {
 	case p.tag == 0:
 		return nil
 	case p.verdict == op.Fail:

@@ -203,7 +203,7 @@ func (s *session) commit() error {
 
 // perform does with r what the gate says, and returns the reply that the client has got.
 func (s *session) perform(r request) (reply value, err error) {
-	verdict, after := s.askGate(r)
+	name, verdict, after := s.askGate(r)
 	answer := op.Response{HasFailed: true}
 	switch verdict {
 	case op.Cut:
@@ -217,23 +217,31 @@ func (s *session) perform(r request) (reply value, err error) {
 			reply.text = "EXECABORT Transaction discarded because of: " + op.InjectedFailure
 			_, err = s.backend.do("DISCARD")
 		}
-	default:
+	case op.Pass:
 		var changed int
 		if reply, changed, err = s.run(s.backend, r); err == nil {
 			answer = r.answer(reply, changed)
 		}
+	default:
+		op.RefuseVerdict(s.gate, verdict, name)
+		after(answer)
+		return reply, errOver
 	}
-	switch verdict := after(answer); {
-	case err != nil:
+	verdict = after(answer)
+	if err != nil {
 		return reply, err
-	case verdict == op.Fail:
-		op.Reset(s.socket)
-		return reply, errOver
-	case verdict == op.Cut:
-		return reply, errOver
 	}
-	s.reply(reply)
-	return reply, nil
+	switch verdict {
+	case op.Pass:
+		s.reply(reply)
+		return reply, nil
+	case op.Fail:
+		op.Reset(s.socket)
+	case op.Cut:
+	default:
+		op.RefuseVerdict(s.gate, verdict, name)
+	}
+	return reply, errOver
 }
 
 // shortestTimeout is less than what clients wait for a reply by default.
@@ -241,9 +249,9 @@ const shortestTimeout = time.Second
 
 // askGate returns what becomes of r. A request is lost if its client has given up on it while the gate
 // held it back. That client repeats it, and the length of a pause must not decide whether it runs twice.
-func (s *session) askGate(r request) (op.Verdict, op.After) {
+func (s *session) askGate(r request) (op.Name, op.Verdict, op.After) {
 	if r.role() == housekeeping {
-		return op.Pass, op.Unchanged
+		return op.Name{}, op.Pass, op.Unchanged
 	}
 	described, asked := r.step(s.naming.Load()), time.Now()
 	described.Session = s
@@ -252,9 +260,9 @@ func (s *session) askGate(r request) (op.Verdict, op.After) {
 	select {
 	case <-s.hungUp:
 		if verdict == op.Pass && time.Since(asked) > shortestTimeout {
-			return op.Down, after
+			return described.Name, op.Down, after
 		}
 	default:
 	}
-	return verdict, after
+	return described.Name, verdict, after
 }

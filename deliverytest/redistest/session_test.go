@@ -43,6 +43,8 @@ func TestProxy(t *testing.T) {
 				}
 				return strconv.Atoi(reply.text)
 			},
+			Supports: []op.Verdict{op.Down},
+			Errors:   map[op.Verdict]string{op.Fail: op.InjectedFailure},
 		})
 		if err != nil {
 			t.Errorf("%s: %v", commands, err)

@@ -5,21 +5,6 @@ import "time"
 // InjectedFailure is the text of the error that a failed step gets.
 const InjectedFailure = "deliverytest: injected failure"
 
-// A Verdict says what becomes of a step, or of its answer.
-type Verdict int
-
-const (
-	Pass     Verdict = iota
-	Fail             // the client gets an error
-	Cut              // its connection is closed
-	Hold             // a write runs, and commits only once its After has returned
-	Lose             // the broker does not keep a publish, but reports success if it is asked
-	Misroute         // no queue takes a publish
-	Down             // as Fail, but a database ends the session, and those that hold anything
-	Deadlock         // as Fail, but with the error of that name, and the server rolls back its transaction
-	Throttle         // the client is told that it makes too many requests
-)
-
 // A Gate decides about the steps of one process on one server. Its methods may block.
 type Gate interface {
 	// Before is called before s is sent. Unless the verdict is Cut or s is an Ack, the proxy must call after once.
@@ -67,8 +52,16 @@ const (
 // Acknowledge reports whether a process may give up a message. text says how, such as "rejects it".
 // own names the topic if the message is known to come from the service itself.
 func Acknowledge(g Gate, text, own string) bool {
-	verdict, _ := g.Before(Operation{Kind: Ack, Name: Name{Verb: Acknowledgement.Verb, Target: own}, Text: text})
-	return verdict != Cut
+	name := Name{Verb: Acknowledgement.Verb, Target: own}
+	switch verdict, _ := g.Before(Operation{Kind: Ack, Name: name, Text: text}); verdict {
+	case Pass:
+		return true
+	case Cut:
+		return false
+	default:
+		RefuseVerdict(g, verdict, name)
+		return false
+	}
 }
 
 // A Requeue says how a message is to come again.

@@ -80,9 +80,35 @@ func (fixed) Requeued(Requeue)                    {}
 func (fixed) Note(string)                         {}
 func (fixed) Refuse(string)                       {}
 
+// A refusalRecorder is a gate that gives each operation the same verdict, and records why the proxy
+// ends the run.
+type refusalRecorder struct {
+	fixed
+
+	// why is the argument of the last call of Refuse.
+	why string
+}
+
+func (r *refusalRecorder) Refuse(why string) { r.why = why }
+
 func TestAcknowledge(t *testing.T) {
-	if !Acknowledge(fixed(Pass), "", "") || Acknowledge(fixed(Cut), "", "") {
-		t.Error("only Cut stops an acknowledgement")
+	for _, verdict := range append(Verdicts(), verdictCount) {
+		g := &refusalRecorder{fixed: fixed(verdict)}
+		mayAcknowledge := Acknowledge(g, "", "")
+		isSupported := verdict == Pass || verdict == Cut
+		if mayAcknowledge != (verdict == Pass) || (g.why == "") != isSupported {
+			t.Errorf("%v: Acknowledge returns %t, and the refusal is %q", verdict, mayAcknowledge, g.why)
+		}
+	}
+}
+
+func TestVerdictNames(t *testing.T) {
+	isUsed := map[string]bool{"": true}
+	for _, verdict := range append(Verdicts(), -1, verdictCount) {
+		if isUsed[verdict.String()] {
+			t.Errorf("the verdict %d has no name of its own", verdict)
+		}
+		isUsed[verdict.String()] = true
 	}
 }
 

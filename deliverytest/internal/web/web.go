@@ -105,24 +105,53 @@ func (x *proxy) Serve(ctx context.Context, conn net.Conn) {
 func (x *proxy) exchange(r *http.Request, body []byte) *httptest.ResponseRecorder {
 	o, key := x.describe(r, body)
 	verdict, after := x.gate.Before(o)
-	if verdict == op.Cut {
+	switch verdict {
+	case op.Pass:
+	case op.Cut:
 		return nil
-	} else if verdict != op.Pass {
+	case op.Fail, op.Throttle:
 		after(op.Response{HasFailed: true})
 		return refusal(verdict)
+	default:
+		op.RefuseVerdict(x.gate, verdict, o.Name)
+		after(op.Response{HasFailed: true})
+		return nil
 	}
-	w, answer := x.apply(o, key, r, body)
-	if verdict = after(answer); verdict == op.Pass && o.Kind == op.HTTPWrite {
-		name := o.Name
-		name.IsResponse = true
-		if verdict, after = x.gate.Before(op.Operation{Kind: op.HTTPResponse, Name: name, Text: name.String(), Shape: name.String()}); verdict != op.Cut {
-			after(op.Response{})
-		}
+	w, response := x.apply(o, key, r, body)
+	if !x.mayRespond(after(response), o.Name) {
+		return nil
 	}
-	if verdict != op.Pass {
+	if o.Kind == op.HTTPWrite && !x.passResponse(o.Name) {
 		return nil
 	}
 	return w
+}
+
+// passResponse asks the gate about the response to the HTTP write with the given name, which is an
+// operation of its own. It reports whether the client gets the response.
+func (x *proxy) passResponse(name op.Name) bool {
+	name.IsResponse = true
+	text := name.String()
+	verdict, after := x.gate.Before(op.Operation{Kind: op.HTTPResponse, Name: name, Text: text, Shape: text})
+	passes := x.mayRespond(verdict, name)
+	if verdict == op.Cut {
+		return false
+	}
+	return x.mayRespond(after(op.Response{}), name) && passes
+}
+
+// mayRespond reports whether a verdict on the response to the named operation lets the client get
+// the response. If the result is false, the caller closes the connection instead.
+func (x *proxy) mayRespond(verdict op.Verdict, name op.Name) bool {
+	switch verdict {
+	case op.Pass:
+		return true
+	case op.Fail, op.Cut:
+		return false
+	default:
+		op.RefuseVerdict(x.gate, verdict, name)
+		return false
+	}
 }
 
 func refusal(verdict op.Verdict) *httptest.ResponseRecorder {

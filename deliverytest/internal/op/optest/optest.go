@@ -1,64 +1,200 @@
-// Package optest checks that a proxy obeys its gate.
+// Package optest helps to test proxies and the code that handles their operations.
+//
+// [TestProxy] checks that a proxy carries out each verdict of its gate. [ID] and [Name] let a table
+// test name operations as users do.
 package optest
 
 import (
 	"errors"
 	"fmt"
+	"slices"
+	"strings"
 	"sync"
+	"time"
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
-// A Probe uses a server through the proxy at addr, with a real client.
+// A Probe tells [TestProxy] how to make one kind of write through a proxy with a real client
+// library, and which verdicts the proxy supports for that kind of write.
 type Probe struct {
-	// Write makes one write or publish, and returns its error. Count returns how many have taken effect.
+	// Write makes one SQL or Redis write, publish or HTTP write through the proxy c, which listens at
+	// addr. It returns the error that the client library reports.
 	Write func(c op.Client, addr string) error
+
+	// Count returns the number of writes that have taken effect on the server. It gets a new proxy,
+	// which injects no fault.
 	Count func(c op.Client, addr string) (int, error)
+
+	// Supports lists the verdicts that the proxy carries out for the write, apart from Pass, Fail and
+	// Cut, which every proxy supports. The proxy must refuse all other verdicts.
+	Supports []op.Verdict
+
+	// Errors maps a verdict on the write to a text that the error of Write must contain, such as
+	// "429" for Throttle. An entry for Misroute says that the client is told of the lost message.
+	Errors map[op.Verdict]string
+
+	// IsUnconfirmed is true if Write does not wait for a response from the server, so that the client
+	// library need not notice a failure.
+	IsUnconfirmed bool
 }
 
-// TestProxy gives a step each verdict, before and after its effect, on a new server each time.
+// TestProxy checks that the proxy of a backend carries out or refuses every verdict. It returns an
+// error that describes each mistake.
+//
+// TestProxy gives each verdict of [op.Verdicts], and one value that is no verdict, first to a write
+// and then to the response to a write. Each case has a new server. TestProxy checks
+//
+//   - whether the client gets an error;
+//   - whether the write has taken effect on the server;
+//   - that the proxy calls [op.RefuseVerdict] if, and only if, it does not support the verdict;
+//   - that the proxy calls the write's [op.After] function once, which is optional after Cut.
 func TestProxy(backend *op.Backend, probe Probe) error {
+	cases, err := probe.cases()
+	if err != nil {
+		return err
+	}
 	var errs []error
-	for _, g := range []*gate{
-		{name: "no fault", effects: 1},
-		{name: "Fail before the step", before: op.Fail},
-		{name: "Cut before the step", before: op.Cut},
-		{name: "Fail after the step", after: op.Fail, effects: 1},
-		{name: "Cut after the step", after: op.Cut, effects: 1},
-	} {
-		if err := g.try(backend, probe); err != nil {
-			errs = append(errs, fmt.Errorf("%s: %w", g.name, err))
+	for _, c := range cases {
+		if err := c.run(backend, probe); err != nil {
+			errs = append(errs, fmt.Errorf("%v for the write and %v for its response: %w", c.before, c.after, err))
 		}
 	}
 	return errors.Join(errs...)
 }
 
-// A gate gives its verdicts to the first write or publish, and cuts any that repeats it.
-type gate struct {
-	name          string
-	before, after op.Verdict
-	effects       int
-	once          sync.Once
+// A behavior is what must happen to a write under a pair of verdicts.
+type behavior struct {
+	// effects is the number of writes that take effect on the server: 0 or 1.
+	effects int
+
+	// fails is true if a client that waits for the response gets an error.
+	fails bool
+
+	// errorText is a text that the client's error must contain. It may be empty.
+	errorText string
+
+	// refused is the name of the verdict that the proxy must refuse, or "" if it must refuse nothing.
+	refused string
 }
 
-func (g *gate) try(backend *op.Backend, probe Probe) (err error) {
+// behaviors says what each verdict on a write does, if the proxy supports the verdict and the
+// response gets the verdict Pass.
+var behaviors = map[op.Verdict]behavior{
+	op.Pass:     {effects: 1},
+	op.Fail:     {fails: true},
+	op.Cut:      {fails: true},
+	op.Hold:     {effects: 1},
+	op.Lose:     {},
+	op.Misroute: {},
+	op.Down:     {fails: true},
+	op.Deadlock: {fails: true},
+	op.Throttle: {fails: true},
+}
+
+// A testCase is a pair of verdicts that [TestProxy] tries, with the expected behavior.
+type testCase struct {
+	// before is the verdict on the write.
+	before op.Verdict
+
+	// after is the verdict on the response to the write.
+	after op.Verdict
+
+	// want is the expected behavior.
+	want behavior
+}
+
+// cases returns the test cases for the probe. They are derived from [op.Verdicts], so a new verdict
+// is tried on every proxy, and must be refused until a probe lists the verdict in Supports.
+func (p Probe) cases() ([]testCase, error) {
+	unknown := op.Verdict(len(op.Verdicts()))
+	verdicts := append(op.Verdicts(), unknown)
+	supported := append([]op.Verdict{op.Pass, op.Fail, op.Cut}, p.Supports...)
+
+	var cases []testCase
+	for _, v := range verdicts {
+		want, isDefined := behaviors[v]
+		switch {
+		case !slices.Contains(supported, v):
+			want = behavior{fails: true, refused: v.String()}
+		case !isDefined:
+			return nil, fmt.Errorf("optest.behaviors has no entry for the verdict %v", v)
+		case p.Errors[v] != "":
+			want.fails = true
+			want.errorText = p.Errors[v]
+		}
+		cases = append(cases, testCase{v, op.Pass, want})
+	}
+
+	// A verdict on the response comes too late to undo the write.
+	for _, v := range verdicts {
+		switch v {
+		case op.Pass: // The first loop has this case.
+		case op.Fail, op.Cut:
+			cases = append(cases, testCase{op.Pass, v, behavior{effects: 1, fails: true}})
+		default:
+			cases = append(cases, testCase{op.Pass, v, behavior{effects: 1, fails: true, refused: v.String()}})
+		}
+	}
+
+	// A held write has not been committed when its response gets a verdict.
+	if slices.Contains(supported, op.Hold) {
+		cases = append(cases,
+			testCase{op.Hold, op.Cut, behavior{fails: true}},
+			testCase{op.Hold, unknown, behavior{fails: true, refused: unknown.String()}})
+	}
+	return cases, nil
+}
+
+// run makes the probe's write on a new server, and returns an error unless the write behaves as the
+// test case expects.
+func (c testCase) run(backend *op.Backend, probe Probe) (err error) {
 	server, err := backend.Open()
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, server.Close()) }()
-	var refusal error
-	var effects int
-	err = errors.Join(
-		through(server, g, func(l *op.Link) error { refusal = probe.Write(l.Client, l.Addr()); return nil }),
-		through(server, new(gate), func(l *op.Link) (err error) { effects, err = probe.Count(l.Client, l.Addr()); return err }))
-	if mustSucceed := g.before == op.Pass && g.after == op.Pass; err == nil && (effects != g.effects || (refusal == nil) != mustSucceed) {
-		return fmt.Errorf("the step has %d effects, and the client gets the error %v", effects, refusal)
+
+	g := &gate{before: c.before, after: c.after, done: make(chan struct{})}
+	var writeErr error
+	err = withLink(server, g, func(l *op.Link) error {
+		writeErr = probe.Write(l.Client, l.Addr())
+		// An unconfirmed write may still be on its way to the proxy.
+		select {
+		case <-g.done:
+			return nil
+		case <-time.After(30 * time.Second):
+			return fmt.Errorf("the proxy has not reported the write and its response; the client's error is %v", writeErr)
+		}
+	})
+	if err != nil {
+		return err
 	}
-	return err
+	var effects int
+	err = withLink(server, &gate{done: make(chan struct{})}, func(l *op.Link) (err error) {
+		effects, err = probe.Count(l.Client, l.Addr())
+		return err
+	})
+	if err != nil {
+		return err
+	}
+
+	switch want := c.want; {
+	case effects != want.effects:
+		return fmt.Errorf("%d writes have taken effect, want %d", effects, want.effects)
+	case !want.fails && writeErr != nil:
+		return fmt.Errorf("the client gets an unexpected error: %w", writeErr)
+	case want.fails && writeErr == nil && !probe.IsUnconfirmed:
+		return errors.New("the client gets no error")
+	case !strings.Contains(fmt.Sprint(writeErr), want.errorText):
+		return fmt.Errorf("the client's error is %v, want an error with the text %q", writeErr, want.errorText)
+	}
+	return g.check(c.want.refused)
 }
 
-func through(server op.Server, g *gate, use func(*op.Link) error) error {
+// withLink calls use with a new link to server. It returns when the server has dealt with all
+// connections of the link.
+func withLink(server op.Server, g *gate, use func(*op.Link) error) error {
 	l, err := op.Listen(server, g)
 	if err != nil {
 		return err
@@ -69,15 +205,77 @@ func through(server op.Server, g *gate, use func(*op.Link) error) error {
 	return use(l)
 }
 
+// A gate is an [op.Gate] that gives fixed verdicts to the first write and to its response. It cuts
+// the connection of each later write, so that a client library's retry cannot hide the verdict.
+type gate struct {
+	// before is the verdict on the first write.
+	before op.Verdict
+
+	// after is the verdict on the response to the first write.
+	after op.Verdict
+
+	// done is closed when the gate expects no further call about the first write.
+	done chan struct{}
+
+	// mu guards the fields below.
+	mu sync.Mutex
+
+	// writes is the number of writes that the proxy has asked about.
+	writes int
+
+	// responses is the number of times that the proxy has called the first write's After function.
+	responses int
+
+	// refusals holds the argument of each call of Refuse.
+	refusals []string
+}
+
 func (g *gate) Before(o op.Operation) (op.Verdict, op.After) {
-	if o.Kind != op.Write && o.Kind != op.Publish {
+	if o.Kind != op.Write && !o.IsOutgoing() {
 		return op.Pass, op.Unchanged
 	}
-	verdict := op.Cut
-	g.once.Do(func() { verdict = g.before })
-	return verdict, func(op.Response) op.Verdict { return g.after }
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.writes++
+	switch {
+	case g.writes > 1:
+		return op.Cut, op.Unchanged
+	case g.before == op.Cut:
+		close(g.done)
+		return op.Cut, op.Unchanged
+	}
+	return g.before, func(op.Response) op.Verdict {
+		g.mu.Lock()
+		defer g.mu.Unlock()
+		g.responses++
+		if g.responses == 1 {
+			close(g.done)
+		}
+		return g.after
+	}
 }
 
 func (g *gate) Note(string)         {}
 func (g *gate) Requeued(op.Requeue) {}
-func (g *gate) Refuse(string)       {}
+
+func (g *gate) Refuse(why string) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.refusals = append(g.refusals, why)
+}
+
+// check returns an error if the proxy has reported the first write's response more than once, or has
+// not refused exactly the verdict with the name refused. The empty name allows no refusal.
+func (g *gate) check(refused string) error {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	switch {
+	case g.responses > 1:
+		return fmt.Errorf("the proxy has reported the response %d times", g.responses)
+	case refused == "" && len(g.refusals) > 0:
+		return fmt.Errorf("the proxy ends the run: %q", g.refusals)
+	case refused != "" && (len(g.refusals) != 1 || !strings.Contains(g.refusals[0], "the verdict "+refused+" ")):
+		return fmt.Errorf("the proxy must refuse the verdict %s once, but its refusals are %q", refused, g.refusals)
+	}
+	return nil
+}
