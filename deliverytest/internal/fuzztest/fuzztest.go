@@ -41,6 +41,12 @@ const (
 // Under "go test -fuzz", Go's fuzzer makes the mutations, and Run adds none.
 func Run[Input string | []byte](f *testing.F, seeds []string, target func(t *testing.T, input Input)) {
 	f.Helper()
+	RunN(f, mutations, seeds, target)
+}
+
+// RunN is like [Run], but tries n mutations under plain "go test". It keeps a slow target quick.
+func RunN[Input string | []byte](f *testing.F, n int, seeds []string, target func(t *testing.T, input Input)) {
+	f.Helper()
 	if len(seeds) == 0 {
 		f.Fatal("fuzztest.Run needs at least one seed")
 	}
@@ -51,7 +57,7 @@ func Run[Input string | []byte](f *testing.F, seeds []string, target func(t *tes
 	f.Fuzz(func(t *testing.T, input Input) {
 		target(t, input)
 		if !fuzzing && t.Name() == f.Name()+"/seed#0" {
-			tryMutations(t, seeds, func(input string) { target(t, Input(input)) })
+			tryMutations(t, n, seeds, func(input string) { target(t, Input(input)) })
 		}
 	})
 }
@@ -62,11 +68,11 @@ type reporter interface {
 	Errorf(format string, args ...any)
 }
 
-// tryMutations calls try with each mutation of the seeds until t has failed, and reports the input
+// tryMutations calls try with n mutations of the seeds, or until t has failed, and reports the input
 // that made t fail.
-func tryMutations(t reporter, seeds []string, try func(input string)) {
+func tryMutations(t reporter, n int, seeds []string, try func(input string)) {
 	m := newMutator(seeds)
-	for i := 0; i < mutations && !t.Failed(); i++ {
+	for i := 0; i < n && !t.Failed(); i++ {
 		tryInput(t, m.next(), try)
 	}
 }

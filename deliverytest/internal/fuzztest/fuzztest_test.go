@@ -21,8 +21,8 @@ func (r *recorder) Errorf(format string, args ...any) {
 
 func TestMutationsAreRepeatableAndVaried(t *testing.T) {
 	var first, second []string
-	tryMutations(t, seeds, func(input string) { first = append(first, input) })
-	tryMutations(t, seeds, func(input string) { second = append(second, input) })
+	tryMutations(t, mutations, seeds, func(input string) { first = append(first, input) })
+	tryMutations(t, mutations, seeds, func(input string) { second = append(second, input) })
 	if !slices.Equal(first, second) {
 		t.Error("two runs tried different inputs")
 	}
@@ -46,7 +46,7 @@ func TestFailingInputIsReported(t *testing.T) {
 			}
 			func() {
 				defer func() { _ = recover() }()
-				tryMutations(&r, seeds, func(input string) {
+				tryMutations(&r, mutations, seeds, func(input string) {
 					last = input
 					if fails(input) {
 						fail(&r)
