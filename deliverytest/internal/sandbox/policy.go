@@ -137,7 +137,10 @@ func (p *Policy) namesWhole(a Address) bool {
 	if a.Network != "unix" {
 		return a.Host == localhost && slices.ContainsFunc(p.Settings, func(s string) bool { return hasPort(loopbackAddress, s, a.Port) })
 	}
-	path := regexp.MustCompile(`(?:^|[=:(,]|://)` + regexp.QuoteMeta(a.Host) + `(?:$|[?),:])`)
+	path, err := regexp.Compile(`(?:^|[=:(,]|://)` + regexp.QuoteMeta(a.Host) + `(?:$|[?),:])`)
+	if err != nil { // The path is not valid UTF-8.
+		return false
+	}
 	return slices.ContainsFunc(p.Settings, path.MatchString)
 }
 
