@@ -164,13 +164,14 @@ var stored = execution{
 	},
 }
 
-// Do not change these files.
-func TestStoredFiles(t *testing.T) {
-	const version1 = `{"version": 1, "deleted": {}, "unchanged": ["shops"], "written": {
+// version1File is a golden file of version 1, as users have stored it. Do not change it.
+const version1File = `{"version": 1, "deleted": {}, "unchanged": ["shops"], "written": {
 		"publish:e": [{"data.n": 1, "t": "<new t.id>"}],
 		"t": [{"day": "<time>", "due": "<time>", "fee": "<new t.fee>", "id": "<new t.id>", "mail": "<new t.mail>", "message": "<UUID 1>",
 			"note": "for <new UUID>", "number": "INV<new t.id>", "other": "<UUID>", "shop": "<ID of row 1 of shops>"}]}}`
-	const version2 = `{
+
+// version2File is a golden file of version 2, as users have stored it. Do not change it.
+const version2File = `{
 	"version": 2,
 	"recorded": ["2027-01-05T09:59:07Z", "2027-01-05T10:00:07Z", "2027-01-05T10:00:09Z"],
 	"written": {
@@ -185,12 +186,14 @@ func TestStoredFiles(t *testing.T) {
 	"unchanged": ["shops"]
 }
 `
-	if got := stored.record(); got != version2 {
+
+func TestStoredFiles(t *testing.T) {
+	if got := stored.record(); got != version2File {
 		t.Errorf("got\n%s", got)
 	}
 	later := stored
 	later.at = start.AddDate(1, 2, 3)
-	for _, file := range []string{version1, version2} {
+	for _, file := range []string{version1File, version2File} {
 		if got := later.check(t, file); got != "" {
 			t.Errorf("got %q from\n%s", got, file)
 		}
