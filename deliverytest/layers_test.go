@@ -19,14 +19,15 @@ var mayImport = map[string][]string{
 	"internal/scratch":   {},
 	"internal/temporary": {"scratch"},
 	"internal/timeshift": {},
-	"internal/statement": {"op", "words"},
+	"internal/sqlscan":   {},
+	"internal/statement": {"op", "sqlscan", "words"},
 	"internal/sandbox":   {"words"},
 	"internal/command":   {"scratch", "sandbox", "words"},
 	"internal/state":     {"words"},
-	"internal/source":    {"words"},
+	"internal/source":    {"sqlscan", "words"},
 	"internal/fuzztest":  {},
 	"internal/op":        {"words"},
-	"internal/migration": {},
+	"internal/migration": {"sqlscan"},
 	"internal/op/optest": {"op"},
 	"internal/fault":     {"op"},
 	"internal/plan":      {"op", "fault"},
@@ -37,7 +38,7 @@ var mayImport = map[string][]string{
 }
 
 // forServers lists the internal packages that a server may import.
-var forServers = []string{"op", "state", "scratch", "command", "temporary", "timeshift", "statement", "words"}
+var forServers = []string{"op", "state", "scratch", "command", "temporary", "timeshift", "sqlscan", "statement", "words"}
 
 var (
 	pure = []string{"internal/fault", "internal/plan", "internal/idle", "internal/judge"}

@@ -6,6 +6,7 @@ import (
 	"database/sql/driver"
 	"fmt"
 	"path/filepath"
+	"strings"
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/command"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/migration"
@@ -21,12 +22,16 @@ import (
 // first two, it passes over the names that they do. It writes no table of versions,
 // so leave the schema to a program that applies its migrations as it starts.
 func Migrate(path string, statements ...string) func(db *sql.DB, url string) error {
-	return func(db *sql.DB, _ string) error {
+	return func(db *sql.DB, url string) error {
 		absolute := filepath.Join(packageDir, path)
 		if filepath.IsAbs(path) {
 			absolute = path
 		}
-		files, err := migration.Read(command.AsInput(absolute))
+		dialect := migration.Postgres
+		if strings.Contains(url, "@tcp(") { // the form of a DSN from mysqltest
+			dialect = migration.MySQL
+		}
+		files, err := migration.Read(command.AsInput(absolute), dialect)
 		if err != nil {
 			return fmt.Errorf("reading the migrations in %s: %w", path, err)
 		}

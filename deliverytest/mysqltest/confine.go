@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/sqlscan"
 )
 
 // This file keeps the statements of a service within the database of its run.
@@ -61,26 +63,26 @@ func (d *database) confine(s script) error {
 
 func (d *database) confineStatement(p part) error {
 	verb, object := p.verb(), p.at(1)
-	if object.is("OR") { // REPLACE
+	if object.Is("OR") { // REPLACE
 		object = p.at(3)
 	}
 	isDefinition := verb == "CREATE" || verb == "ALTER" || verb == "DROP" || verb == "RENAME"
 	switch {
 	case verb == "USE":
 		return d.confineUse(p)
-	case isDefinition && object.is("DATABASE", "SCHEMA"):
+	case isDefinition && object.Is("DATABASE", "SCHEMA"):
 		return d.confineDatabase(p, p[slices.Index(p, object)+1:])
-	case isDefinition && object.is("USER", "ROLE"), verb == "GRANT", verb == "REVOKE",
-		verb == "FLUSH" && object.is("PRIVILEGES"), verb == "SET" && (object.is("PASSWORD", "DEFAULT") || object.is("ROLE") && !p.at(2).is("=", ":")):
+	case isDefinition && object.Is("USER", "ROLE"), verb == "GRANT", verb == "REVOKE",
+		verb == "FLUSH" && object.Is("PRIVILEGES"), verb == "SET" && (object.Is("PASSWORD", "DEFAULT") || object.Is("ROLE") && !p.at(2).Is("=", ":")):
 		p.disable() // the proxy logs in for any user
-	case isDefinition && object.is("TABLESPACE", "UNDO", "LOGFILE", "SERVER", "INSTANCE", "RESOURCE", "SPATIAL") && !p.has("INDEX"),
-		(verb == "START" || verb == "STOP") && !object.is("TRANSACTION"), verb == "LOCK" && object.is("INSTANCE"),
-		slices.Contains([]string{"FLUSH", "RESET", "PURGE", "CHANGE", "INSTALL", "UNINSTALL", "SHUTDOWN", "RESTART", "CLONE", "XA"}, verb) && !object.is(":"):
-		return notAllowed(strings.TrimSpace(verb + " " + strings.ToUpper(object.name())))
+	case isDefinition && object.Is("TABLESPACE", "UNDO", "LOGFILE", "SERVER", "INSTANCE", "RESOURCE", "SPATIAL") && !p.has("INDEX"),
+		(verb == "START" || verb == "STOP") && !object.Is("TRANSACTION"), verb == "LOCK" && object.Is("INSTANCE"),
+		slices.Contains([]string{"FLUSH", "RESET", "PURGE", "CHANGE", "INSTALL", "UNINSTALL", "SHUTDOWN", "RESTART", "CLONE", "XA"}, verb) && !object.Is(":"):
+		return notAllowed(strings.TrimSpace(verb + " " + strings.ToUpper(object.Name())))
 	case verb == "SET" && setsGlobal(p):
 		return notAllowed("SET GLOBAL")
 	case verb == "KILL":
-		id, _ := strconv.ParseUint(p[len(p)-1].text, 10, 32)
+		id, _ := strconv.ParseUint(p[len(p)-1].Text, 10, 32)
 		if !d.has(func(s *session) bool { return s.id == sessionID(id) }) {
 			return notAllowed("KILL of another session")
 		}
@@ -93,9 +95,9 @@ func (d *database) confineStatement(p part) error {
 // setsGlobal reports whether p assigns to a variable of the whole server.
 func setsGlobal(p part) bool {
 	for i, t := range p {
-		isScope := t.is("GLOBAL", "PERSIST", "PERSIST_ONLY") && p.at(i+1).name() != "" && !p.at(i+1).is("FROM")
-		isQualified := t.is("@@global", "@@persist", "@@persist_only") && p.at(i+3).is("=", ":", ".")
-		if p.at(i-1).is("SET", ",") && (isScope || isQualified) {
+		isScope := t.Is("GLOBAL", "PERSIST", "PERSIST_ONLY") && p.at(i+1).Name() != "" && !p.at(i+1).Is("FROM")
+		isQualified := t.Is("@@global", "@@persist", "@@persist_only") && p.at(i+3).Is("=", ":", ".")
+		if p.at(i-1).Is("SET", ",") && (isScope || isQualified) {
 			return true
 		}
 	}
@@ -105,11 +107,11 @@ func setsGlobal(p part) bool {
 // disable makes p do nothing.
 func (p part) disable() {
 	p.erase()
-	*p[0] = token{word, "DO 0"}
+	*p[0] = keywords("DO 0")
 }
 
 func (d *database) confineUse(p part) error {
-	name := p.at(1).name()
+	name := p.at(1).Name()
 	if name == "" || name == d.name {
 		return nil
 	} else if isSystem(name) {
@@ -121,18 +123,18 @@ func (d *database) confineUse(p part) error {
 	if d.aliases.used != "" && d.aliases.used != name {
 		return fmt.Errorf("a test has only one database, so it cannot USE both %s and %s", d.aliases.used, name)
 	}
-	d.aliases.used, *p[1] = name, token{word, d.name}
+	d.aliases.used, *p[1] = name, keywords(d.name)
 	return nil
 }
 
 // confineDatabase deals with a statement about a database, in which rest follows that word.
 func (d *database) confineDatabase(p, rest part) error {
-	for rest.at(0).is("IF", "NOT", "EXISTS") {
+	for rest.at(0).Is("IF", "NOT", "EXISTS") {
 		rest = rest[1:]
 	}
 	name, options := d.name, rest
-	if len(rest) > 0 && !rest[0].is("DEFAULT", "CHARACTER", "CHARSET", "COLLATE") {
-		name, options = rest[0].name(), rest[1:]
+	if len(rest) > 0 && !rest[0].Is("DEFAULT", "CHARACTER", "CHARSET", "COLLATE") {
+		name, options = rest[0].Name(), rest[1:]
 	}
 	l, err := d.currentLayout()
 	if err != nil {
@@ -151,7 +153,7 @@ func (d *database) confineDatabase(p, rest part) error {
 	default: // the collation decides which keys are equal
 		d.addAlias(name)
 		p[:len(p)-len(options)].erase()
-		*p[0] = token{word, "ALTER DATABASE " + d.name}
+		*p[0] = keywords("ALTER DATABASE " + d.name)
 	}
 	return nil
 }
@@ -160,11 +162,11 @@ func (d *database) confineDatabase(p, rest part) error {
 func (d *database) confineNames(p part) error {
 	isRead := slices.Contains(quietVerbs, p.verb()) && !p.writesItself()
 	for _, i := range p.qualifiers(d.name) {
-		switch name := p[i].name(); {
+		switch name := p[i].Name(); {
 		case d.isOwn(name):
 			p[i : i+2].erase()
 		case !isSystem(name), !isRead && strings.EqualFold(name, "mysql"):
-			return notAllowed(name + "." + p.at(i+2).name())
+			return notAllowed(name + "." + p.at(i+2).Name())
 		}
 	}
 	return nil
@@ -176,26 +178,26 @@ func (p part) qualifiers(own string) (indexes []int) {
 	// A clause is what is known within one pair of parentheses.
 	type clause struct{ listsTables, isFunction bool }
 	open := []clause{{}}
-	awaitsOn := p.at(0).is("CREATE", "DROP") && p.has("INDEX", "TRIGGER") && !p.has("TABLE", "VIEW")
+	awaitsOn := p.at(0).Is("CREATE", "DROP") && p.has("INDEX", "TRIGGER") && !p.has("TABLE", "VIEW")
 	for i, t := range p {
 		c, before := &open[len(open)-1], p.at(i-1)
-		if t.name() != "" && p.at(i+1).is(".") && !before.is(".") {
-			isObject := before.is("INTO", "TO", "EXISTS", "REFERENCES", "VIEW", "TRIGGER", "PROCEDURE", "FUNCTION", "CALL", "TRUNCATE") ||
-				before.is("ON") && awaitsOn || c.listsTables && before.is("FROM", "JOIN", "UPDATE", "TABLE", "TABLES", "IGNORE", ",")
-			if isObject || t.name() == own || p.at(i+3).is(".") {
+		if t.Name() != "" && p.at(i+1).Is(".") && !before.Is(".") {
+			isObject := before.Is("INTO", "TO", "EXISTS", "REFERENCES", "VIEW", "TRIGGER", "PROCEDURE", "FUNCTION", "CALL", "TRUNCATE") ||
+				before.Is("ON") && awaitsOn || c.listsTables && before.Is("FROM", "JOIN", "UPDATE", "TABLE", "TABLES", "IGNORE", ",")
+			if isObject || t.Name() == own || p.at(i+3).Is(".") {
 				indexes = append(indexes, i)
 			}
 		}
-		awaitsOn = awaitsOn && !before.is("ON")
+		awaitsOn = awaitsOn && !before.Is("ON")
 		switch {
-		case before.is("."): // a keyword is then a name
-		case t.is("("):
-			open = append(open, clause{isFunction: before.is("EXTRACT", "TRIM", "SUBSTRING", "SUBSTR", "MID")})
-		case t.is(")") && len(open) > 1:
+		case before.Is("."): // a keyword is then a name
+		case t.Is("("):
+			open = append(open, clause{isFunction: before.Is("EXTRACT", "TRIM", "SUBSTRING", "SUBSTR", "MID")})
+		case t.Is(")") && len(open) > 1:
 			open = open[:len(open)-1]
-		case t.is("FROM", "JOIN", "UPDATE", "TABLE"), t.is("TABLES") && before.is("LOCK", "DROP"):
-			c.listsTables = !c.isFunction && !before.is("KEY", "FOR")
-		case t.is("SELECT", "SET", "WHERE", "GROUP", "HAVING", "WINDOW", "ORDER", "LIMIT", "FOR", "INTO", "RETURNING"):
+		case t.Is("FROM", "JOIN", "UPDATE", "TABLE"), t.Is("TABLES") && before.Is("LOCK", "DROP"):
+			c.listsTables = !c.isFunction && !before.Is("KEY", "FOR")
+		case t.Is("SELECT", "SET", "WHERE", "GROUP", "HAVING", "WINDOW", "ORDER", "LIMIT", "FOR", "INTO", "RETURNING"):
 			c.listsTables = false
 		}
 	}
@@ -209,34 +211,34 @@ func withOwnLocks(s script, f flavor) string {
 	if f == mariaDB { // it heeds their case
 		before = "(SHA2(CONCAT(DATABASE(), ':', ("
 	}
-	replaced := map[*token]string{}
+	replaced := map[*sqlscan.Token]string{}
 	for _, p := range s.parts() {
 		for i, t := range p {
-			if !t.is("GET_LOCK", "RELEASE_LOCK", "IS_FREE_LOCK", "IS_USED_LOCK") || !p.at(i+1).is("(") {
+			if !t.Is("GET_LOCK", "RELEASE_LOCK", "IS_FREE_LOCK", "IS_USED_LOCK") || !p.at(i+1).Is("(") {
 				continue
 			}
 			if end := p.endOfArgument(i + 2); end != nil {
-				replaced[p[i+1]], replaced[end] = before, after+end.text
+				replaced[p[i+1]], replaced[end] = before, after+end.Text
 			}
 		}
 	}
 	var b strings.Builder
-	for _, t := range s {
-		b.WriteString(cmp.Or(replaced[t], t.text))
+	for i, t := range s {
+		b.WriteString(cmp.Or(replaced[&s[i]], t.Text))
 	}
 	return b.String()
 }
 
 // endOfArgument returns the comma or parenthesis after the one that starts at an index, or nil.
-func (p part) endOfArgument(from int) *token {
+func (p part) endOfArgument(from int) *sqlscan.Token {
 	depth := 0
 	for _, t := range p[from:] {
 		switch {
-		case depth == 0 && t.is(",", ")"):
+		case depth == 0 && t.Is(",", ")"):
 			return t
-		case t.is("("):
+		case t.Is("("):
 			depth++
-		case t.is(")"):
+		case t.Is(")"):
 			depth--
 		}
 	}

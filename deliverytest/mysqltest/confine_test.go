@@ -4,15 +4,15 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/statement"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/sqlscan"
 )
 
 // confined returns what the server gets for sql, in a database with the name own that has the given tables.
 func confined(sql string, tables ...table) (string, error) {
 	d := &database{name: "own", layout: &layout{tables: tables}}
-	s := scan(sql, backslashEscapes)
+	s := scan(sql, sqlscan.BackslashEscapes)
 	err := d.confine(s)
-	return statement.OneLine(withOwnLocks(s, mySQL)), err
+	return strings.Join(strings.Fields(withOwnLocks(s, mySQL)), " "), err
 }
 
 func TestRewritten(t *testing.T) {

@@ -4,8 +4,11 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/sqlscan"
 )
 
 // This file reads the statements that create the objects of a database in another one.
@@ -26,12 +29,8 @@ type definition struct{ modes, text string }
 // counters holds the next value of each table with AUTO_INCREMENT.
 type counters map[string]uint64
 
-var (
-	// engine matches the start of the options of a table. A string in SHOW CREATE TABLE has no line break.
-	engine = regexp.MustCompile(`(\n\).*? ENGINE=\w+)(?: AUTO_INCREMENT=(\d+))?`)
-	// definer matches the owner of an object. A copy belongs to the present user.
-	definer = regexp.MustCompile("^(CREATE (?:ALGORITHM=\\w+ )?)DEFINER=`(?:[^`]|``)*`(?:@`(?:[^`]|``)*`)? ")
-)
+// engine matches the start of the options of a table. A string in SHOW CREATE TABLE has no line break.
+var engine = regexp.MustCompile(`(\n\).*? ENGINE=\w+)(?: AUTO_INCREMENT=(\d+))?`)
 
 func (d *database) readSchema(l *layout) (*schema, counters, error) {
 	s := &schema{triggers: map[string][]definition{}}
@@ -93,8 +92,23 @@ func (d *database) readDefinition(kind, name string) (definition, error) {
 	}
 	return definition{
 		modes: fmt.Sprintf("SET sql_mode = '%s', collation_connection = '%s'", mode, rest[2]),
-		text:  d.unqualified(definer.ReplaceAllString(rest[0], "$1")),
+		text:  d.unqualified(withoutDefiner(rest[0])),
 	}, nil
+}
+
+// withoutDefiner removes the clause DEFINER=user@host from the output of SHOW CREATE, so that a
+// copy of the view, trigger or routine belongs to the current user.
+func withoutDefiner(text string) string {
+	tokens := sqlscan.MySQL(text, sqlscan.BackslashEscapes)
+	start := 2 // after "CREATE "
+	if tokens.At(start).Is("ALGORITHM") {
+		start = 6 // after "CREATE ALGORITHM=MERGE "
+	}
+	if !tokens.At(start).Is("DEFINER") {
+		return text
+	}
+	length := slices.IndexFunc(tokens[start:], sqlscan.Token.IsBlank) + 1
+	return slices.Delete(tokens, start, start+length).String()
 }
 
 func (d *database) unqualified(text string) string {

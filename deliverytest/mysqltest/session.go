@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/sqlscan"
 )
 
 // This file carries one connection through the proxy.
@@ -158,7 +159,7 @@ func (s *session) carry(payload []byte) error {
 }
 
 func (s *session) parse(sql string) (*request, error) {
-	text := scan(sql, escaping(!s.status.has(noBackslashEscapes)))
+	text := scan(sql, sqlscan.Escaping(!s.status.has(noBackslashEscapes)))
 	if err := s.proxy.confine(text); err != nil {
 		return nil, err
 	}
@@ -189,8 +190,8 @@ func (s *session) housekeeping() op.After {
 // stepFor returns the step that r is now.
 func (s *session) stepFor(r *request) op.Operation {
 	described, isAlone := r.step, !s.status.has(inTransaction)
-	if !isAlone && !s.status.has(autocommit) && r.step.Kind == op.Housekeeping && enablesAutocommit.MatchString(r.sql) {
-		described = scan("COMMIT", backslashEscapes).describe()
+	if !isAlone && !s.status.has(autocommit) && r.step.Kind == op.Housekeeping && slices.ContainsFunc(r.parts, part.enablesAutocommit) {
+		described = scan("COMMIT", sqlscan.BackslashEscapes).describe()
 	}
 	if described.Session = s; described.Kind == op.Housekeeping {
 		return described

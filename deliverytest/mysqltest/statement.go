@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/sqlscan"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/statement"
 )
 
@@ -15,50 +16,66 @@ var (
 	// valueList matches what differs with the size of a batch.
 	valueList = regexp.MustCompile(`\?(?: ?[,.] ?-?\?)+`)
 	rowList   = regexp.MustCompile(`\(\?\)(?: ?, ?\(\?\))+`)
-	// enablesAutocommit matches a SET that commits.
-	enablesAutocommit = regexp.MustCompile(`(?i)\bautocommit\s*=\s*(?:1|ON|TRUE)\b`)
 	// Drivers and pools send these at moments that differ between runs.
 	housekeeping = regexp.MustCompile(`(?i)^(?:(?:SELECT|DO) (?:(?:\?|@@[\w.]+|(?:VERSION|DATABASE|CONNECTION_ID)\(\))(?: AS \S+)?(?: ?, ?)?)+(?: LIMIT \?)?|(?:SET|SHOW|USE)\b[^;]*)?[; ]*$`)
 )
 
-// text returns s on one line, without its comments.
-func (s script) text() string {
-	var b strings.Builder
-	for _, t := range s {
-		if t.kind != blank {
-			b.WriteString(t.text)
-		} else if t.text != "" {
-			b.WriteByte(' ')
+// code returns the tokens from which an operation gets its name and its shape. Each value has
+// become a question mark, names have standard double quotes, and the words that could be taken for
+// a table are gone.
+func (s script) code() sqlscan.Tokens {
+	code := slices.Clone(sqlscan.Tokens(s))
+	for i, t := range s {
+		switch {
+		case t.Kind == sqlscan.String, t.Kind == sqlscan.Number:
+			code[i] = sqlscan.Token{Kind: sqlscan.Placeholder, Text: "?"}
+		case t.Kind == sqlscan.QuotedName:
+			code[i].Text = `"` + strings.ReplaceAll(t.Name(), `"`, `""`) + `"`
+		case t.Is("IGNORE", "LOW_PRIORITY"):
+			code[i] = sqlscan.Token{}
+		case t.Is("DUAL"):
+			code[i] = sqlscan.Token{Kind: sqlscan.Sign, Text: "()"}
 		}
 	}
-	return statement.OneLine(b.String())
+	return code
 }
 
-// code returns the text of s with a ? for its values, and without the words that could be taken for a table.
-func (s script) code() string {
-	code := make(script, len(s))
-	for i, t := range s {
-		switch code[i] = t; {
-		case t.kind == value:
-			code[i] = &token{value, "?"}
-		case t.kind == quotedName:
-			code[i] = &token{quotedName, `"` + t.name() + `"`}
-		case t.is("IGNORE", "LOW_PRIORITY"):
-			code[i] = new(token)
-		case t.is("DUAL"):
-			code[i] = &token{sign, "()"}
+// withoutLists returns code with each list of question marks, and each list of rows, shortened to
+// one element. Batches of different sizes then have the same shape.
+func withoutLists(code string) string {
+	return rowList.ReplaceAllString(valueList.ReplaceAllString(code, "?"), "(?)")
+}
+
+// isHousekeeping reports whether the result of [script.code] matches the pattern [housekeeping],
+// whatever its quoted names contain.
+func isHousekeeping(code sqlscan.Tokens) bool {
+	code = slices.Clone(code)
+	for i, t := range code {
+		if t.Kind == sqlscan.QuotedName {
+			code[i].Text = `"name"`
 		}
 	}
-	return rowList.ReplaceAllString(valueList.ReplaceAllString(code.text(), "?"), "(?)")
+	return housekeeping.MatchString(withoutLists(code.OneLine()))
+}
+
+// enablesAutocommit reports whether p has "autocommit = 1", which commits an open transaction.
+func (p part) enablesAutocommit() bool {
+	for i, t := range p {
+		if value := p.at(i + 2); t.Is("autocommit", "@@autocommit") && p.at(i+1).Is("=") && (value.Text == "1" || value.Is("ON", "TRUE")) {
+			return true
+		}
+	}
+	return false
 }
 
 // describe returns the step for s, as far as its text tells.
 func (s script) describe() op.Operation {
 	code, parts := s.code(), s.parts()
-	if housekeeping.MatchString(code) && !slices.ContainsFunc(parts, setsFromData) {
+	if isHousekeeping(code) && !slices.ContainsFunc(parts, setsFromData) {
 		return op.Operation{Kind: op.Housekeeping}
 	}
-	described := statement.Describe(s.text(), code)
+	described := statement.Describe(sqlscan.Tokens(s), code)
+	described.Shape = withoutLists(described.Shape)
 	if described.Kind == op.Begin {
 		described.Name = op.Name{Verb: "BEGIN"} // as it is on PostgreSQL
 	} else if len(parts) == 1 && parts[0].verb() == "REPLACE" {
@@ -69,7 +86,7 @@ func (s script) describe() op.Operation {
 
 // setsFromData reports whether p is a SET that has a query, takes a lock, or runs another statement.
 func setsFromData(p part) bool {
-	return p.verb() == "SET" && (p.has("FROM", "GET_LOCK", "RELEASE_LOCK") || p.at(1).is("STATEMENT"))
+	return p.verb() == "SET" && (p.has("FROM", "GET_LOCK", "RELEASE_LOCK") || p.at(1).Is("STATEMENT"))
 }
 
 var (
@@ -85,7 +102,7 @@ func (p part) writesItself() bool {
 		return slices.Contains(writeVerbs, verb)
 	}
 	for i, t := range p {
-		if t.is("UPDATE", "DELETE") && (p.verb() == "SET" || !p.at(i-1).is("FOR")) {
+		if t.Is("UPDATE", "DELETE") && (p.verb() == "SET" || !p.at(i-1).Is("FOR")) {
 			return true
 		}
 	}
@@ -108,7 +125,7 @@ func (p part) holdsState() bool { return p.verb() == "LOCK" || p.calls("GET_LOCK
 
 // mayCommit reports whether the body of a procedure may begin or end a transaction.
 func mayCommit(body string) bool {
-	return part(scan(body, backslashEscapes)).has("START", "COMMIT", "ROLLBACK", "CALL", "EXECUTE", "CREATE", "ALTER", "DROP", "TRUNCATE", "RENAME", "autocommit")
+	return sqlscan.MySQL(body, sqlscan.BackslashEscapes).Has("START", "COMMIT", "ROLLBACK", "CALL", "EXECUTE", "CREATE", "ALTER", "DROP", "TRUNCATE", "RENAME", "autocommit")
 }
 
 // An effect says what a request does if no transaction is open.
@@ -124,7 +141,7 @@ const (
 func effectOf(parts []part, routines func() []routine) (e effect) {
 	calls := func(p part, is func(routine) bool) bool {
 		return slices.ContainsFunc(routines(), func(r routine) bool {
-			return is(r) && (p.calls(r.name) || p.verb() == "CALL" && strings.EqualFold(p.at(1).name(), r.name))
+			return is(r) && (p.calls(r.name) || p.verb() == "CALL" && strings.EqualFold(p.at(1).Name(), r.name))
 		})
 	}
 	if n := len(parts); n > 0 && parts[n-1].verb() == "COMMIT" && slices.ContainsFunc(parts, part.writesItself) {

@@ -4,9 +4,10 @@ import (
 	"testing"
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/sqlscan"
 )
 
-func describe(sql string) op.Operation { return scan(sql, backslashEscapes).describe() }
+func describe(sql string) op.Operation { return scan(sql, sqlscan.BackslashEscapes).describe() }
 
 func TestDescribe(t *testing.T) {
 	for _, c := range []struct {
@@ -24,6 +25,9 @@ func TestDescribe(t *testing.T) {
 		{"SELECT GET_LOCK(?, 1)", "SELECT", op.Query},
 		{"SET @id = (SELECT id FROM outbox FOR UPDATE)", "SET outbox", op.Query},
 		{"SET NAMES utf8mb4; DELETE FROM t", "SET t", op.Query},
+		{"INSERT INTO `a;b c` VALUES (1)", "INSERT a;b c", op.Write},
+		{"SELECT `from x` FROM t$1", "SELECT t$1", op.Query},
+		{"SHOW COLUMNS FROM `a;b`", "", op.Housekeeping},
 		{"SELECT 1", "", op.Housekeeping},
 		{"/* ping */ select version();", "", op.Housekeeping},
 		{"SELECT @@max_allowed_packet, @@session.time_zone AS zone", "", op.Housekeeping},
@@ -71,7 +75,7 @@ func TestEffect(t *testing.T) {
 		"CALL whole":                                            atomicWrite,
 		"BEGIN; UPDATE t SET n = 1; COMMIT":                     atomicWrite,
 	} {
-		if got := effectOf(scan(sql, backslashEscapes).parts(), func() []routine { return routines }); got != want {
+		if got := effectOf(scan(sql, sqlscan.BackslashEscapes).parts(), func() []routine { return routines }); got != want {
 			t.Errorf("%q has the effect %d, want %d", sql, got, want)
 		}
 	}
@@ -79,7 +83,35 @@ func TestEffect(t *testing.T) {
 
 func TestBackslash(t *testing.T) {
 	const sql = `SELECT 'a\'; SELECT 'b'`
-	if escaped, plain := scan(sql, backslashEscapes).parts(), scan(sql, backslashIsPlain).parts(); len(escaped) != 1 || len(plain) != 2 {
+	if escaped, plain := scan(sql, sqlscan.BackslashEscapes).parts(), scan(sql, sqlscan.BackslashIsPlain).parts(); len(escaped) != 1 || len(plain) != 2 {
 		t.Errorf("it has %d statements with escapes, and %d without", len(escaped), len(plain))
+	}
+}
+
+func TestEnablesAutocommit(t *testing.T) {
+	for sql, want := range map[string]bool{
+		"SET autocommit=1":                        true,
+		"set @@session.autocommit /* now */ = on": true,
+		"SET @@autocommit = TRUE":                 true,
+		"SET autocommit = 0":                      false,
+		"SET @note = 'autocommit = 1'":            false,
+		"SET NAMES utf8mb4 /* autocommit = 1 */":  false,
+	} {
+		if got := scan(sql, sqlscan.BackslashEscapes).parts()[0].enablesAutocommit(); got != want {
+			t.Errorf("%q enables autocommit: got %t, want %t", sql, got, want)
+		}
+	}
+}
+
+func TestWithoutDefiner(t *testing.T) {
+	for sql, want := range map[string]string{
+		"CREATE DEFINER=`a b`@`%` PROCEDURE p() DO 0":                    "CREATE PROCEDURE p() DO 0",
+		"CREATE ALGORITHM=MERGE DEFINER=``@`` SQL SECURITY DEFINER VIEW": "CREATE ALGORITHM=MERGE SQL SECURITY DEFINER VIEW",
+		"CREATE DEFINER=`a``b` TRIGGER t":                                "CREATE TRIGGER t",
+		"CREATE TRIGGER t SET definer=1 ":                                "CREATE TRIGGER t SET definer=1 ",
+	} {
+		if got := withoutDefiner(sql); got != want {
+			t.Errorf("%q becomes %q, want %q", sql, got, want)
+		}
 	}
 }

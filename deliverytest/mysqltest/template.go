@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/sqlscan"
 )
 
 // This file copies a database.
@@ -55,7 +56,7 @@ func (d *database) Freeze() (err error) {
 		definitions = append(definitions, triggers...)
 	}
 	for _, def := range definitions {
-		for _, name := range scan(def.text, backslashEscapes).names() {
+		for _, name := range scan(def.text, sqlscan.BackslashEscapes).names() {
 			t.indirect[strings.ToLower(name)] = true
 		}
 	}

@@ -1,170 +1,82 @@
 package mysqltest
 
 import (
-	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/sqlscan"
 )
 
-// This file splits SQL into tokens and statements.
+// This file gives access to the statements of a request, so that they can be inspected and edited.
 
-type tokenKind int
+// A script holds all tokens of a request. Changing a token changes the SQL that the server gets.
+type script sqlscan.Tokens
 
-const (
-	blank tokenKind = iota // space, a comment, or an end of a comment whose content the server runs
-	word
-	quotedName
-	value // a string, a number or a placeholder
-	sign
-)
-
-type token struct {
-	kind tokenKind
-	text string
-}
-
-// An escaping says what a backslash means in a string.
-type escaping bool
-
-const (
-	backslashEscapes escaping = true
-	backslashIsPlain escaping = false
-)
-
-// byteOrderMark starts the files that some editors save.
-const byteOrderMark = "\uFEFF"
-
-var (
-	conditionalComment = regexp.MustCompile(`^/\*M?!\d*`)
-	number             = regexp.MustCompile(`^(?:\d+(?:[eE]\d*)?|0x[[:xdigit:]]+|0b[01]+)$`)
-)
-
-// A script is the text of a request. Changing a token changes that text.
-type script []*token
-
-// scan returns the tokens of sql. It puts a space for a byte order mark, which the server would take for a letter.
-func scan(sql string, e escaping) (s script) {
-	for isInConditional := false; sql != ""; {
-		kind, size := sign, 1
-		switch c := sql[0]; {
-		case strings.HasPrefix(sql, byteOrderMark):
-			sql = " " + sql[len(byteOrderMark):]
-			continue
-		case c <= ' ':
-			kind = blank
-		case c == '#', strings.HasPrefix(sql, "--") && (len(sql) == 2 || sql[2] <= ' '):
-			kind, size = blank, lengthThrough(sql, 1, "\n")
-		case c == '/' && conditionalComment.MatchString(sql):
-			kind, size, isInConditional = blank, len(conditionalComment.FindString(sql)), true
-		case strings.HasPrefix(sql, "/*"):
-			kind, size = blank, lengthThrough(sql, 2, "*/")
-		case isInConditional && strings.HasPrefix(sql, "*/"):
-			kind, size, isInConditional = blank, 2, false
-		case c == '`':
-			kind, size = quotedName, quotedLength(sql, backslashIsPlain)
-		case c == '\'', c == '"':
-			kind, size = value, quotedLength(sql, e)
-		case c == '?':
-			kind = value
-		case isInWord(c), c == '@':
-			for kind = word; size < len(sql) && (isInWord(sql[size]) || sql[size] == '@' && c == '@'); size++ {
-			}
-			if '0' <= c && c <= '9' && number.MatchString(sql[:size]) {
-				kind = value
-			}
-		}
-		s, sql = append(s, &token{kind, sql[:size]}), sql[size:]
-	}
-	return s
-}
-
-func isInWord(c byte) bool {
-	return 'a' <= c && c <= 'z' || 'A' <= c && c <= 'Z' || '0' <= c && c <= '9' || c == '_' || c == '$' || c >= 0x80
-}
-
-// lengthThrough returns the length of sql up to the first end after an offset, with that end.
-func lengthThrough(sql string, from int, end string) int {
-	_, rest, _ := strings.Cut(sql[from:], end)
-	return len(sql) - len(rest)
-}
-
-func quotedLength(sql string, e escaping) int {
-	for i := 1; i < len(sql); i++ {
-		switch {
-		case sql[i] == '\\' && e == backslashEscapes, sql[i] == sql[0] && i+1 < len(sql) && sql[i+1] == sql[0]:
-			i++
-		case sql[i] == sql[0]:
-			return i + 1
+// scan returns the tokens of sql. It puts a space in place of a byte order mark, which the server
+// would take for a letter.
+func scan(sql string, escaping sqlscan.Escaping) script {
+	tokens := sqlscan.MySQL(sql, escaping)
+	for i, t := range tokens {
+		if t.Text == sqlscan.ByteOrderMark {
+			tokens[i].Text = " "
 		}
 	}
-	return len(sql)
+	return script(tokens)
 }
 
-// names returns each word and quoted name.
+// names returns each word and each quoted name in s, without quotes.
 func (s script) names() (names []string) {
 	for _, t := range s {
-		if name := t.name(); name != "" {
+		if name := t.Name(); name != "" {
 			names = append(names, name)
 		}
 	}
 	return names
 }
 
-// parts returns the statements of s. The body of a routine or a trigger may be several.
+// parts returns the statements of s that are not empty. The definition of a routine or a trigger
+// gives several parts if its body has semicolons.
 func (s script) parts() (parts []part) {
-	var p part
-	for _, t := range append(slices.Clip(s), &token{sign, ";"}) {
-		switch {
-		case t.kind == blank:
-		case !t.is(";"):
-			p = append(p, t)
-		case len(p) > 0:
-			parts, p = append(parts, p), nil
+	for _, statement := range sqlscan.Tokens(s).Statements() {
+		var p part
+		for i, t := range statement {
+			if !t.IsBlank() {
+				p = append(p, &statement[i])
+			}
+		}
+		if p != nil {
+			parts = append(parts, p)
 		}
 	}
 	return parts
 }
 
-// is reports whether t is one of the given keywords or signs.
-func (t *token) is(texts ...string) bool {
-	return (t.kind == word || t.kind == sign) && slices.ContainsFunc(texts, func(text string) bool { return strings.EqualFold(text, t.text) })
-}
+// A part is one statement of a [script], without white space and comments. Its elements point into
+// the script, so an edit through a part changes the script.
+type part []*sqlscan.Token
 
-// name returns what t stands for if it may be a name, and otherwise "".
-func (t *token) name() string {
-	switch t.kind {
-	case word:
-		return t.text
-	case quotedName:
-		return strings.ReplaceAll(strings.TrimSuffix(t.text[1:], "`"), "``", "`")
-	}
-	return ""
-}
-
-// A part is one statement, without its blanks.
-type part []*token
-
-// at returns a blank for an index outside p.
-func (p part) at(i int) *token {
+// at returns the token at index i, or an empty token if i is out of range.
+func (p part) at(i int) *sqlscan.Token {
 	if i < 0 || i >= len(p) {
-		return new(token)
+		return new(sqlscan.Token)
 	}
 	return p[i]
 }
 
-// verb returns the first word of p, in upper case.
+// verb returns the first token of p after any opening parentheses, in upper case.
 func (p part) verb() string {
-	return strings.ToUpper(p.at(slices.IndexFunc(p, func(t *token) bool { return !t.is("(") })).text)
+	return strings.ToUpper(p.at(slices.IndexFunc(p, func(t *sqlscan.Token) bool { return !t.Is("(") })).Text)
 }
 
+// has reports whether any token of p is one of the given keywords or signs.
 func (p part) has(texts ...string) bool {
-	return slices.ContainsFunc(p, func(t *token) bool { return t.is(texts...) })
+	return slices.ContainsFunc(p, func(t *sqlscan.Token) bool { return t.Is(texts...) })
 }
 
 // calls reports whether p calls a function with one of the given names.
 func (p part) calls(names ...string) bool {
 	for i, t := range p {
-		if p.at(i+1).is("(") && slices.ContainsFunc(names, func(name string) bool { return strings.EqualFold(name, t.name()) }) {
+		if p.at(i+1).Is("(") && slices.ContainsFunc(names, func(name string) bool { return strings.EqualFold(name, t.Name()) }) {
 			return true
 		}
 	}
@@ -174,6 +86,9 @@ func (p part) calls(names ...string) bool {
 // erase removes the tokens of p from their script.
 func (p part) erase() {
 	for _, t := range p {
-		*t = token{}
+		*t = sqlscan.Token{}
 	}
 }
+
+// keywords returns a token that puts the given SQL into a script.
+func keywords(sql string) sqlscan.Token { return sqlscan.Token{Kind: sqlscan.Word, Text: sql} }

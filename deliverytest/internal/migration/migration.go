@@ -12,7 +12,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"unicode/utf8"
 )
 
 // A File is one migration. Its statements must run in order, on one connection. Each may be several, as in most files.
@@ -30,12 +29,10 @@ var (
 	ofGoose, ofGolangMigrate = regexp.MustCompile(`^\d+_`), regexp.MustCompile(`^\d+_.*\.up\.sql$`)
 	// inGo matches the name of a migration that goose runs as code.
 	inGo = regexp.MustCompile(`^\d+_.*\.go$`)
-	// marker matches the comments of goose, sql-migrate, dbmate and tern.
-	marker = regexp.MustCompile(`(?i)^\s*--\s*(?:\+goose\s+|\+migrate\s+|migrate:)(\w.*?)\s*$|^---- create above / drop (below)`)
 )
 
 // Read returns the migrations in a folder, in the order of their versions, or the one in a file.
-func Read(path string) ([]File, error) {
+func Read(path string, dialect Dialect) ([]File, error) {
 	paths, err := list(path)
 	if err != nil {
 		return nil, err
@@ -47,7 +44,7 @@ func Read(path string) ([]File, error) {
 		if err != nil {
 			return nil, err
 		}
-		statements, err := up(data)
+		statements, err := up(string(data), dialect)
 		if err != nil {
 			return nil, fmt.Errorf("%s %w", filepath.Base(path), err)
 		}
@@ -99,55 +96,3 @@ func versionOf(name string) (numbers []uint64) {
 	}
 	return numbers
 }
-
-// up returns the part of a file that migrates up. That stays whole, and so is one transaction in PostgreSQL, unless the file asks
-// for none. It is then divided as goose does: after each line that ends in a semicolon, outside the blocks that it marks.
-func up(data []byte) (statements []string, err error) {
-	if !utf8.Valid(data) || bytes.IndexByte(data, 0) >= 0 {
-		return nil, errors.New("is not saved as UTF-8")
-	}
-	current, delimiter := "", ";"
-	isUp, isInBlock, hasTransaction := true, false, true
-	for _, line := range strings.SplitAfter(strings.TrimPrefix(string(data), "\ufeff"), "\n") {
-		if m := setsDelimiter.FindStringSubmatch(line); m != nil {
-			delimiter = m[1]
-			continue
-		} else if rest, ok := strings.CutSuffix(strings.TrimRight(line, " \t\r\n"), delimiter); ok && delimiter != ";" {
-			line = rest + ";\n"
-		}
-		m := marker.FindStringSubmatch(line)
-		if m == nil {
-			if isUp {
-				current += line
-			}
-			if !isInBlock && endsStatement.MatchString(line) {
-				statements, current = append(statements, current), ""
-			}
-			continue
-		}
-		words := strings.ToLower(m[1] + m[2])
-		switch first, _, _ := strings.Cut(words, " "); first {
-		case "up", "down", "below":
-			isUp = first == "up"
-		case "statementbegin", "statementend":
-			if isInBlock = first == "statementbegin"; !isInBlock {
-				statements, current = append(statements, current), ""
-			}
-		case "envsub":
-			return nil, errors.New("takes values from the environment, so Setup must call goose itself")
-		}
-		hasTransaction = hasTransaction && !(isUp && noTransaction.MatchString(words))
-	}
-	if statements = append(statements, current); hasTransaction {
-		statements = []string{strings.Join(statements, "")}
-	}
-	return slices.DeleteFunc(statements, isEmpty.MatchString), nil
-}
-
-var (
-	// setsDelimiter matches a command of the program mysql. Its server needs none to find the end of a routine.
-	setsDelimiter = regexp.MustCompile(`(?i)^DELIMITER +([^\s\w']+)\s*$`)
-	endsStatement = regexp.MustCompile(`^(?:[^-]|-[^-])*;\s*(?:--.*)?\s*$`)
-	noTransaction = regexp.MustCompile(`no ?transaction|transaction:false`)
-	isEmpty       = regexp.MustCompile(`^(?:\s|--.*)*$`)
-)

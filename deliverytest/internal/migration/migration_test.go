@@ -25,6 +25,8 @@ func TestRead(t *testing.T) {
 		{"dbmate", []string{"1_a.sql", "-- migrate:up transaction:false\nA;\nB;\n-- migrate:down\nX;"}, "A;|B;"},
 		{"tern", []string{"1_a.sql", "A;\n---- create above / drop below ----\nX;"}, "A;"},
 		{"MySQL's client", []string{"a.sql", "DELIMITER $$\nA BEGIN B;\nEND$$\r\nDELIMITER ;\nC;"}, "A BEGIN B; END; C;"},
+		{"strings", []string{"1_a.sql", "-- +goose NO TRANSACTION\nA 'a--b';\nB $$b;\n$$, E'\\';\n'; /* c */\n/* d;\n*/"}, "A 'a--b';|B $$b; $$, E'\\'; '; /* c */"},
+		{"MySQL's strings", []string{"a.sql", "DELIMITER //\nA 'it\\'s //\nDELIMITER ;\n'// # b\n"}, "A 'it\\'s // DELIMITER ; '; # b"},
 		{"code", []string{"1_a.sql", "A", "2_b.go", ""}, "2_b.go is written in Go, so Setup must call the service's own code for its migrations"},
 		{"variables", []string{"1_a.sql", "-- +goose ENVSUB ON\n"}, "1_a.sql takes values from the environment, so Setup must call goose itself"},
 		{"UTF-16", []string{"1_a.sql", "\xff\xfeA\x00"}, "1_a.sql is not saved as UTF-8"},
@@ -37,7 +39,11 @@ func TestRead(t *testing.T) {
 			}
 		}
 		var got []string
-		files, err := Read(dir)
+		dialect := Postgres
+		if strings.HasPrefix(test.name, "MySQL") {
+			dialect = MySQL
+		}
+		files, err := Read(dir, dialect)
 		for _, f := range files {
 			for _, statement := range f.Statements {
 				got = append(got, strings.Join(strings.Fields(statement), " "))

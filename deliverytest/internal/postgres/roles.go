@@ -4,11 +4,12 @@ import (
 	"context"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/lib/pq"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/statement"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/sqlscan"
 )
 
 // This file keeps what a migration does to roles from outlasting the tests. A role belongs to the whole server.
@@ -21,27 +22,11 @@ const (
 	roleComment = `'deliverytest has created this role, and will drop it'`
 	isTestRole  = `shobj_description(oid, 'pg_authid') IS NOT DISTINCT FROM ` + roleComment
 	rolesLock   = `(1684368489, 1919904869)`
-
-	role     = `(?:ROLE|USER|GROUP)\s+`
-	roleList = identifier + `(?:\s*,\s*` + identifier + `)*`
 )
 
-var (
-	mayConcernRoles = regexp.MustCompile(`(?i)\b(?:ROLE|USER|GROUP|GRANT|REVOKE)\b`)
-	anyName         = regexp.MustCompile(identifier)
-	userMapping     = regexp.MustCompile(`(?i)\bUSER MAPPING (?:IF|FOR)\b`)
-
-	createRole = regexp.MustCompile(`(?i)\bCREATE\s+` + role)
-	// dropRole also matches what would remove the comment.
-	dropRole    = regexp.MustCompile(`(?i)^(?:DROP|COMMENT ON) ` + role)
-	dropInBlock = regexp.MustCompile(`(?i)((?:;|--.*\n|\b(?:BEGIN|THEN|ELSE|LOOP)\b)\s*)DROP\s+` + role + `(?:IF\s+EXISTS\s+)?` + roleList)
-	setForRole  = regexp.MustCompile(`(?i)\b(ALTER\s+` + role + `(?:%I|` + identifier + `))(\s+(?:RE)?SET\b)`)
-	alterRole   = regexp.MustCompile(`(?i)\bALTER ` + role + `(` + identifier + `)(?: IN DATABASE (%I|` + identifier + `))?`)
-	// executed matches a change in a string that a block executes, unless it is a static one of ALTER.
-	executed  = regexp.MustCompile(`(?i)'\s*(?:DROP ` + role + `|ALTER ` + role + `(?:%[Is]|'))( IN DATABASE)?`)
-	ownRole   = regexp.MustCompile(`(?i)\b(?:CURRENT_USER|CURRENT_ROLE|SESSION_USER)\b`)
-	grantRole = regexp.MustCompile(`(?i)\b(?:GRANT|REVOKE(?: \w+ OPTION FOR)?) (` + roleList + `) (?:TO|FROM) (` + roleList + `)`)
-)
+// mayConcernRoles matches all SQL that can create or change a role, and much other SQL. It only
+// spares most requests a closer look.
+var mayConcernRoles = regexp.MustCompile(`(?i)\b(?:ROLE|USER|GROUP|GRANT|REVOKE)\b`)
 
 // confineRoles returns sql with other statements in place of those that create or change roles.
 func (d *database) confineRoles(sql string) (string, error) {
@@ -49,8 +34,8 @@ func (d *database) confineRoles(sql string) (string, error) {
 		return sql, nil
 	}
 	var texts []string
-	for _, p := range split(sql) {
-		texts = append(texts, d.confine(p))
+	for _, s := range sqlscan.Postgres(sql).Statements() {
+		texts = append(texts, d.confine(s))
 	}
 	if confined := strings.Join(texts, ";"); confined != sql {
 		return confined, d.server.useRoles()
@@ -58,61 +43,70 @@ func (d *database) confineRoles(sql string) (string, error) {
 	return sql, nil
 }
 
-func (d *database) confine(p part) string {
-	text, verb := p.text, p.verb()
+// confine returns the text that the server gets in place of one statement. A statement that creates
+// or changes a role is wrapped in [roleBlock], and a statement that drops a role does nothing.
+func (d *database) confine(statement sqlscan.Tokens) string {
+	code := statement.WithoutBlanks()
+	verb := verbOf(code)
 	switch {
-	case userMapping.MatchString(p.code):
-		return text
-	case dropRole.MatchString(p.code):
+	case startsRoleStatement(code, "DROP"),
+		code.At(0).Is("COMMENT") && startsRoleStatement(code[1:], "ON"): // it would replace roleComment
 		return "DO 'BEGIN END'"
-	case verb == "DO":
-		text = dropInBlock.ReplaceAllString(text, "${1}NULL")
-	case verb != "CREATE" && verb != "ALTER" && verb != "GRANT" && verb != "REVOKE":
-		return text
+	case !slices.Contains([]string{"DO", "CREATE", "ALTER", "GRANT", "REVOKE"}, verb):
+		return statement.String()
 	}
-	if verb == "DO" || verb == "ALTER" && setForRole.MatchString(p.code) {
-		text = setForRole.ReplaceAllString(text, "$1 IN DATABASE "+d.name+"$2")
-	}
-	code := split(text)[0].code
-	if verb == "DO" { // its strings may be executed
-		code = statement.OneLine(comment.ReplaceAllString(text, " "))
+	isBlock := verb == "DO"
+	text := d.limitRoleStatements(statement, isBlock)
+	code = codeOf(text)
+	if isBlock {
+		if d.routinesAfter(nil).mayCommit(bodyOf(code)) { // a block that commits cannot run inside roleBlock
+			return text
+		}
+		code = withCodeOfStrings(code)
 	}
 	changes := d.foreignChanges(code)
-	if changes == nil && !createRole.MatchString(code) || verb == "DO" && d.routinesAfter("").mayCommit(p.body()) {
+	if changes == nil && !createsRole(code) {
 		return text
 	}
 	if changes == nil || d.server.isTemporary {
 		changes = []string{"false"}
 	}
-	return "DO " + pq.QuoteLiteral(fmt.Sprintf(roleBlock, pq.QuoteLiteral(text), strings.Join(changes, " OR "), verb == "CREATE", pq.QuoteLiteral(d.name)))
+	block := fmt.Sprintf(roleBlock, pq.QuoteLiteral(text), strings.Join(changes, " OR "), verb == "CREATE", pq.QuoteLiteral(d.name))
+	return "DO " + pq.QuoteLiteral(block)
 }
 
-// foreignChanges returns a condition for each change to a role in code. It holds if no test has created that role.
-func (d *database) foreignChanges(code string) (conditions []string) {
-	for _, m := range alterRole.FindAllStringSubmatch(code, -1) {
-		if m[2] == "" || m[2] != "%I" && nameOf(m[2]) != d.name {
-			conditions = append(conditions, hasForeign(m[1]))
+// foreignChanges returns an SQL condition for each change to a role in code. A condition holds if
+// the changed role is foreign, which means that no test has created it.
+func (d *database) foreignChanges(code sqlscan.Tokens) (conditions []string) {
+	for i, t := range code {
+		rest := code[i:]
+		switch {
+		case startsRoleStatement(rest, "ALTER") && rest.At(2).Name() != "":
+			isLimited := rest.At(3).Is("IN") && rest.At(4).Is("DATABASE") &&
+				(nameOf(rest.At(5)) == d.name || rest.At(5).Is("%") && rest.At(6).Is("I"))
+			if !isLimited {
+				conditions = append(conditions, hasForeign(rest[2:3]))
+			}
+		case t.Is(stringEdge) && changesComputedRole(rest[1:]): // it may be any role that the block names
+			namesOwnRole := code.Has(ownRole...)
+			conditions = append(conditions, "EXISTS (SELECT FROM pg_roles WHERE "+isNamed+" AND NOT "+isTestRole+")", fmt.Sprint(namesOwnRole))
+		case t.Is("GRANT", "REVOKE"):
+			if roles, members := membership(rest); members != nil { // a membership ends when either role is dropped
+				conditions = append(conditions, hasForeign(roles)+" AND "+hasForeign(members))
+			}
 		}
-	}
-	for _, m := range executed.FindAllStringSubmatch(code, -1) { // it may be about any role that the block names
-		if m[1] == "" {
-			conditions = append(conditions, "EXISTS (SELECT FROM pg_roles WHERE "+isNamed+" AND NOT "+isTestRole+")", fmt.Sprint(ownRole.MatchString(code)))
-		}
-	}
-	for _, m := range grantRole.FindAllStringSubmatch(code, -1) { // a membership ends with either role
-		conditions = append(conditions, hasForeign(m[1])+" AND "+hasForeign(m[2]))
 	}
 	return conditions
 }
 
-func hasForeign(list string) string {
+// hasForeign returns an SQL condition that holds if any of the named roles exists, and no test has created it.
+func hasForeign(roles sqlscan.Tokens) string {
 	var names []string
-	for _, name := range anyName.FindAllString(list, -1) {
-		switch strings.ToUpper(name) {
-		case "CURRENT_USER", "CURRENT_ROLE", "SESSION_USER":
-			names = append(names, name)
-		default:
-			names = append(names, pq.QuoteLiteral(nameOf(name)))
+	for _, role := range roles {
+		if role.Is(ownRole...) {
+			names = append(names, role.Text)
+		} else {
+			names = append(names, pq.QuoteLiteral(nameOf(role)))
 		}
 	}
 	return "EXISTS (SELECT FROM pg_roles WHERE rolname IN (" + strings.Join(names, ", ") + ") AND NOT " + isTestRole + ")"

@@ -3,26 +3,15 @@ package postgres
 import (
 	"database/sql"
 	"maps"
-	"regexp"
 	"slices"
-	"strings"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/sqlscan"
 )
 
 // This file decides whether a request outside a transaction can be held before its commit.
 
 // routines holds the names of the service's volatile functions and of its procedures, and whether each may end a transaction.
 type routines map[string]bool
-
-var (
-	call     = regexp.MustCompile(`(` + identifier + `) ?\(`)
-	endsTx   = regexp.MustCompile(`(?i)\b(?:COMMIT|ROLLBACK)\b`)
-	onCommit = regexp.MustCompile(`(?i)\bON COMMIT\b`)
-	modifies = regexp.MustCompile(`(?i)\b(?:INSERT|UPDATE|DELETE|MERGE)\b`)
-
-	mayDefine  = regexp.MustCompile(`(?i)\b(?:FUNCTION|PROCEDURE)\b`)
-	definition = regexp.MustCompile(`(?i)^CREATE (?:OR REPLACE )?(FUNCTION|PROCEDURE) (?:` + identifier + `\.)?(` + identifier + `)`)
-	onlyReads  = regexp.MustCompile(`(?i)\b(?:IMMUTABLE|STABLE)\b`)
-)
 
 // readRoutines leaves out what is written in C, such as the generators of UUIDs.
 func readRoutines(db *sql.DB) (routines, error) {
@@ -34,13 +23,13 @@ func readRoutines(db *sql.DB) (routines, error) {
 		return nil, err
 	}
 	defer rows.Close()
-	r, bodies := routines{}, map[string]string{}
+	r, bodies := routines{}, map[string]sqlscan.Tokens{}
 	for rows.Next() {
 		var name, body string
 		if err := rows.Scan(&name, &body); err != nil {
 			return nil, err
 		}
-		r[name], bodies[name] = false, bodies[name]+" "+codeOf(body)
+		r[name], bodies[name] = false, append(bodies[name], codeOf(body)...)
 	}
 	for hasGrown := true; hasGrown; { // a procedure may call one that commits
 		hasGrown = false
@@ -53,56 +42,81 @@ func readRoutines(db *sql.DB) (routines, error) {
 	return r, rows.Err()
 }
 
-// with returns r and the routines that sql defines, as a program does that migrates its own database. It does not change r.
-func (r routines) with(sql string) routines {
-	if !mayDefine.MatchString(sql) {
+// with returns r plus the routines that a request defines, as a program does that migrates its own
+// database. It does not change r.
+func (r routines) with(code sqlscan.Tokens) routines {
+	if !code.Has("FUNCTION", "PROCEDURE") {
 		return r
 	}
 	all := routines{}
 	maps.Copy(all, r)
-	for _, p := range split(sql) {
-		if m := definition.FindStringSubmatch(p.code); m != nil && !onlyReads.MatchString(p.code) {
-			name := nameOf(m[2])
-			all[name] = all[name] || strings.EqualFold(m[1], "PROCEDURE") && all.mayCommit(p.body())
+	for _, s := range code.Statements() {
+		if name, isProcedure := definedRoutine(s); name != "" && !s.Has("IMMUTABLE", "STABLE") {
+			all[name] = all[name] || isProcedure && all.mayCommit(bodyOf(s))
 		}
 	}
 	return all
 }
 
-// routinesAfter returns the routines that d has once it has run sql.
-func (d *database) routinesAfter(sql string) routines {
+// definedRoutine returns the name, without any schema, of the routine that a CREATE FUNCTION or
+// CREATE PROCEDURE statement defines. The name is "" for any other statement.
+func definedRoutine(code sqlscan.Tokens) (name string, isProcedure bool) {
+	kindAt := 1
+	if code.At(1).Is("OR") { // OR REPLACE
+		kindAt = 3
+	}
+	if !code.At(0).Is("CREATE") || !code.At(kindAt).Is("FUNCTION", "PROCEDURE") {
+		return "", false
+	}
+	nameAt := kindAt + 1
+	if code.At(nameAt + 1).Is(".") {
+		nameAt += 2
+	}
+	return nameOf(code.At(nameAt)), code[kindAt].Is("PROCEDURE")
+}
+
+// routinesAfter records the routines that a request defines, and returns all routines that d then has.
+func (d *database) routinesAfter(code sqlscan.Tokens) routines {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.routines = d.routines.with(sql)
+	d.routines = d.routines.with(code)
 	return d.routines
 }
 
-// calls reports whether code calls any of r, and whether one of those may end a transaction.
-func (r routines) calls(code string) (callsAny, mayCommit bool) {
-	for _, m := range call.FindAllStringSubmatch(code, -1) {
-		commits, isKnown := r[nameOf(m[1])]
-		callsAny, mayCommit = callsAny || isKnown, mayCommit || commits
+// calls reports whether code calls any of the routines in r, and whether any called routine may end
+// a transaction.
+func (r routines) calls(code sqlscan.Tokens) (callsAny, mayCommit bool) {
+	for _, name := range calledNames(code) {
+		commits, isKnown := r[name]
+		callsAny = callsAny || isKnown
+		mayCommit = mayCommit || commits
 	}
 	return callsAny, mayCommit
 }
 
-// mayCommit reports whether the code of a block may end a transaction.
-func (r routines) mayCommit(code string) bool {
+// mayCommit reports whether the code of a DO block or a procedure may end a transaction, by itself
+// or through a procedure in r.
+func (r routines) mayCommit(code sqlscan.Tokens) bool {
+	for i, t := range code {
+		if t.Is("ROLLBACK") || t.Is("COMMIT") && !code.At(i-1).Is("ON") { // ON COMMIT is an option of a temporary table
+			return true
+		}
+	}
 	_, commits := r.calls(code)
-	return commits || endsTx.MatchString(onCommit.ReplaceAllString(code, ""))
+	return commits
 }
 
 // canHold reports whether sql may write, and does the same within a transaction as outside one.
-func (r routines) canHold(sql string) (mayWrite bool) {
-	for _, p := range split(sql) {
-		callsAny, commits := r.calls(p.code)
-		switch verb := p.verb(); verb {
+func (r routines) canHold(code sqlscan.Tokens) (mayWrite bool) {
+	for _, s := range code.Statements() {
+		callsAny, commits := r.calls(s)
+		switch verb := verbOf(s); verb {
 		case "INSERT", "UPDATE", "DELETE", "MERGE", "TRUNCATE":
 			mayWrite = true
 		case "WITH", "SELECT", "VALUES":
-			mayWrite = mayWrite || callsAny || verb == "WITH" && modifies.MatchString(p.code)
+			mayWrite = mayWrite || callsAny || verb == "WITH" && s.Has("INSERT", "UPDATE", "DELETE", "MERGE")
 		case "CALL", "DO":
-			if commits || verb == "CALL" && !callsAny || verb == "DO" && r.mayCommit(p.body()) {
+			if commits || verb == "CALL" && !callsAny || verb == "DO" && r.mayCommit(bodyOf(s)) {
 				return false
 			}
 			mayWrite = true

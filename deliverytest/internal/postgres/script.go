@@ -1,68 +1,55 @@
 package postgres
 
 import (
-	"regexp"
+	"slices"
 	"strings"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/statement"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/sqlscan"
 )
 
-// This file splits the text of a request into its statements.
+// This file holds small queries on the tokens of PostgreSQL statements. Throughout this package, a
+// variable named code holds tokens without white space and comments.
 
-// A part is one statement. text is as it was sent, and code lacks its comments, strings and bodies.
-type part struct{ text, code string }
-
-func (p part) verb() string { return strings.ToUpper(firstWord.FindString(p.code)) }
-
-// body returns the code of a DO statement or a definition, with that of its block.
-func (p part) body() string {
-	if dollarQuote.MatchString(p.text) {
-		return codeOf(p.text)
-	}
-	return p.text
+// verbOf returns the first unquoted word of a statement in upper case, or "" if it has no such word.
+func verbOf(code sqlscan.Tokens) string {
+	first := slices.IndexFunc(code, func(t sqlscan.Token) bool { return t.Kind == sqlscan.Word })
+	return strings.ToUpper(code.At(first).Text)
 }
 
-var (
-	firstWord   = regexp.MustCompile(`\w+`)
-	dollarQuote = regexp.MustCompile(`\$(?:[\pL_][\pL\d_]*)?\$`)
-	// token matches what may hold a semicolon, the start of a body, a word, or a semicolon.
-	token = regexp.MustCompile(`(?s:[eE]'(?:[^'\\]|\\.|'')*')|"[^"]*"|` + notCode.String() + `|` + dollarQuote.String() + `|[\pL_][\pL\d_$]*|;`)
-)
-
-// split returns the statements of sql, which may be empty. Their texts, joined by semicolons, give sql again.
-func split(sql string) (parts []part) {
-	var code strings.Builder
-	start := 0
-	for at := 0; ; {
-		m := token.FindStringIndex(sql[at:])
-		if m == nil {
-			return append(parts, part{sql[start:], statement.OneLine(code.String() + sql[at:])})
-		}
-		word := sql[at+m[0] : at+m[1]]
-		code.WriteString(sql[at : at+m[0]])
-		switch at += m[1]; {
-		case word == ";":
-			parts, start = append(parts, part{sql[start : at-1], statement.OneLine(code.String())}), at
-			code.Reset()
-		case word[0] == '$':
-			_, rest, _ := strings.Cut(sql[at:], word)
-			at = len(sql) - len(rest)
-			code.WriteByte(' ')
-		case word[0] == '-', word[0] == '/', word[len(word)-1] == '\'':
-			code.WriteByte(' ')
-		default:
-			code.WriteString(word)
-		}
+// nameOf returns the name that a token stands for, or "" if the token is no name. PostgreSQL folds
+// an unquoted name to lower case.
+func nameOf(t sqlscan.Token) string {
+	if t.Kind == sqlscan.Word {
+		return strings.ToLower(t.Text)
 	}
+	return t.Name()
 }
 
-// identifier is the pattern for a name, which may be quoted.
-const identifier = `(?:"(?:[^"]|"")+"|[\pL_][\pL\d_$]*)`
-
-// nameOf returns what an identifier stands for.
-func nameOf(identifier string) string {
-	if identifier[0] == '"' {
-		return strings.ReplaceAll(identifier[1:len(identifier)-1], `""`, `"`)
+// calledNames returns each name in code that an opening parenthesis follows, as in a function call.
+func calledNames(code sqlscan.Tokens) []string {
+	var names []string
+	for i, t := range code {
+		if t.Name() != "" && code.At(i+1).Is("(") {
+			names = append(names, nameOf(t))
+		}
 	}
-	return strings.ToLower(identifier)
+	return names
+}
+
+// codeOf returns the tokens of sql without white space and comments.
+func codeOf(sql string) sqlscan.Tokens { return sqlscan.Postgres(sql).WithoutBlanks() }
+
+// bodyOf returns the code of a DO statement or of a routine's definition, followed by the code of
+// its body. The body is a string, in any kind of quotes, after DO, AS or the name of the language.
+func bodyOf(code sqlscan.Tokens) sqlscan.Tokens {
+	var body strings.Builder
+	inBody := false
+	for i, t := range code {
+		startsBody := code.At(i-1).Is("DO", "AS") || code.At(i-2).Is("LANGUAGE")
+		inBody = t.Kind == sqlscan.String && (startsBody || inBody) // the server joins adjacent strings
+		if inBody {
+			body.WriteString(t.Value())
+		}
+	}
+	return slices.Concat(code, codeOf(body.String()))
 }

@@ -9,7 +9,6 @@ import (
 	"hash/crc32"
 	"io"
 	"net"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -18,6 +17,7 @@ import (
 	"time"
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/sqlscan"
 )
 
 // This file carries one connection through the proxy.
@@ -226,20 +226,21 @@ func (s *session) send(request []byte, sql string) error {
 	raise := func(first, text string) []byte {
 		return message('Q', first+"DO $$ BEGIN RAISE '"+text+"' USING ERRCODE = 'insufficient_resources'; END $$\x00")
 	}
-	code := codeOf(sql)
-	if lasting.MatchString(code) {
+	tokens := sqlscan.Postgres(sql)
+	code := tokens.WithoutBlanks()
+	if createsSessionState(code) {
 		s.holdsState.Store(true)
 	}
 	if verb := changesOtherData(code, s.proxy.name); verb != "" {
 		return s.write(raise("", "deliverytest: "+verb+" is not allowed, since a test may change only the database that it is given"), s.housekeeping(), "")
-	} else if housekeeping.MatchString(code) {
+	} else if isHousekeeping(code) {
 		return s.write(request, s.housekeeping(), "")
 	}
 	s.mu.Lock()
 	isAlone := len(s.pending) == 0 && !s.isInTx.Load()
 	s.mu.Unlock()
-	statement, known := parseStatement(sql, code), s.proxy.routinesAfter(sql)
-	statement.Session, statement.Autocommits = s, isAlone && known.canHold(sql)
+	statement, known := describe(tokens), s.proxy.routinesAfter(code)
+	statement.Session, statement.Autocommits = s, isAlone && known.canHold(code)
 	statement.IsOutsideTx = isAlone && s.proxy.has(func(other *session) bool { return other.proxy == s.proxy && other.isInTx.Load() })
 	verdict, after := s.proxy.gate.Before(statement)
 	switch {
@@ -265,9 +266,6 @@ func (s *session) send(request []byte, sql string) error {
 	}
 	return s.write(request, after, "")
 }
-
-// lasting matches the statements whose effect ends with their session.
-var lasting = regexp.MustCompile(`(?i)^\s*LISTEN\b|\bpg_(?:try_)?advisory_lock`)
 
 // housekeeping tells the gate of a request that is no statement.
 func (s *session) housekeeping() op.After {

@@ -2,38 +2,62 @@ package postgres
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/sqlscan"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/statement"
 )
 
-var (
-	comment = regexp.MustCompile(`--[^\n]*|(?s:/\*.*?\*/)`)
-	notCode = regexp.MustCompile(`'(?:[^']|'')*'|` + comment.String())
-	// Drivers and pools send these at moments that differ between runs.
-	housekeeping = regexp.MustCompile(`(?i)^(?:SELECT 1|(?:SET|RESET|SHOW|DEALLOCATE|DISCARD|LISTEN|UNLISTEN)\b[^;]*)?[; ]*$`)
-	otherData    = regexp.MustCompile(`(?i)(?:^|;) ?((?:CREATE|DROP|ALTER) DATABASE|ALTER SYSTEM)\b(?: "?(\w+)"? (?:RE)?SET\b)?`)
-	// schemaWork matches what migrations send only to PostgreSQL.
-	schemaWork = regexp.MustCompile(`(?i)^(?:COMMENT|DO)\b|pg_catalog|^SELECT current_(?:database|schema)`)
-)
+// This file says what an SQL request does, as far as its text tells.
 
-// parseStatement describes sql, for which [codeOf] has returned code.
-func parseStatement(sql, code string) op.Operation {
-	o := statement.Describe(statement.OneLine(comment.ReplaceAllString(sql, " ")), code)
+// schemaWork matches the shapes of the statements that migration tools send only to PostgreSQL.
+var schemaWork = regexp.MustCompile(`(?i)^(?:COMMENT|DO)\b|pg_catalog|^SELECT current_(?:database|schema)`)
+
+// describe returns the operation for the tokens of a request. A dollar-quoted body counts as code,
+// so "DO $$ BEGIN UPDATE orders ...; END $$" is named "DO orders".
+func describe(tokens sqlscan.Tokens) op.Operation {
+	sent := tokens.WithBodies()
+	withoutStrings := slices.Clone(sent)
+	for i, t := range sent {
+		if t.Kind == sqlscan.String {
+			withoutStrings[i] = sqlscan.Token{Kind: sqlscan.Space, Text: " "}
+		}
+	}
+	o := statement.Describe(sent, withoutStrings)
 	o.IsMigration = o.IsMigration || schemaWork.MatchString(o.Shape)
 	return o
 }
 
-// changesOtherData returns the verb of a statement in code that reaches beyond the data and the settings of a database, or "".
-func changesOtherData(code, database string) string {
-	for _, m := range otherData.FindAllStringSubmatch(code, -1) {
-		if m[2] != database {
-			return strings.ToUpper(m[1])
+// isHousekeeping reports whether a request is empty, or is a single statement that drivers and
+// pools send at moments that differ between runs, such as SELECT 1 or SET. Such a request gets no
+// fault.
+func isHousekeeping(code sqlscan.Tokens) bool {
+	first := code.Statements()[0]
+	isPing := len(first) == 2 && first[0].Is("SELECT") && first[1].Text == "1"
+	isAboutSession := first.At(0).Is("SET", "RESET", "SHOW", "DEALLOCATE", "DISCARD", "LISTEN", "UNLISTEN")
+	return (len(first) == 0 || isPing || isAboutSession) && code.IsOneStatement()
+}
+
+// createsSessionState reports whether a request has an effect that ends with its session: it starts
+// with LISTEN, or it takes a session-level advisory lock.
+func createsSessionState(code sqlscan.Tokens) bool {
+	return code.At(0).Is("LISTEN") || slices.ContainsFunc(calledNames(code.WithBodies().WithoutBlanks()), func(name string) bool {
+		return strings.HasPrefix(name, "pg_advisory_lock") || strings.HasPrefix(name, "pg_try_advisory_lock")
+	})
+}
+
+// changesOtherData returns the first two words, such as "DROP DATABASE", of a statement in code
+// that changes more than the data and the settings of the named database. It returns "" if code has
+// no such statement.
+func changesOtherData(code sqlscan.Tokens, database string) string {
+	for _, s := range code.WithBodies().WithoutBlanks().Statements() {
+		isAboutDatabase := s.At(0).Is("CREATE", "DROP", "ALTER") && s.At(1).Is("DATABASE")
+		isOwnSetting := nameOf(s.At(2)) == database && s.At(3).Is("SET", "RESET")
+		if isAboutDatabase && !isOwnSetting || s.At(0).Is("ALTER") && s.At(1).Is("SYSTEM") {
+			return strings.ToUpper(s[0].Text + " " + s[1].Text)
 		}
 	}
 	return ""
 }
-
-// codeOf returns sql without its comments and strings.
-func codeOf(sql string) string { return statement.OneLine(notCode.ReplaceAllString(sql, " ")) }

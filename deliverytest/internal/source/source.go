@@ -16,6 +16,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/deliverylint/deliverylint/deliverytest/internal/sqlscan"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/words"
 )
 
@@ -121,10 +122,19 @@ func (x *Index) Locate(text string) string {
 	return x.lines[text]
 }
 
-var (
-	comment   = regexp.MustCompile(`--[^\n]*|(?s:/\*.*?\*/)`)
-	statement = regexp.MustCompile(`(?i)^(?:SELECT|INSERT|UPDATE|DELETE|WITH|CALL|MERGE) `)
-)
+// statement matches the start of the SQL statements that the index keeps.
+var statement = regexp.MustCompile(`(?i)^(?:SELECT|INSERT|UPDATE|DELETE|WITH|CALL|MERGE) `)
+
+// addStatement records the position of a Go string if the string is an SQL statement. The index
+// does not know the service's dialect, so it keeps the text that a trace would show for each
+// dialect.
+func (x *Index) addStatement(sql, file string, line int) {
+	for _, tokens := range []sqlscan.Tokens{sqlscan.Postgres(sql).WithBodies(), sqlscan.MySQL(sql, sqlscan.BackslashEscapes)} {
+		if text := tokens.OneLine(); statement.MatchString(text) {
+			x.add(text, file, line)
+		}
+	}
+}
 
 // read adds the statements in the Go files below root. A file that cannot be read only leaves its lines unknown.
 func (x *Index) read(root string) {
@@ -143,9 +153,7 @@ func (x *Index) read(root string) {
 					continue
 				}
 				text, _ := strconv.Unquote(literal)
-				if text = strings.Join(strings.Fields(comment.ReplaceAllString(text, " ")), " "); statement.MatchString(text) {
-					x.add(text, name, file.Line(at))
-				}
+				x.addStatement(text, name, file.Line(at))
 			}
 		}
 		return nil

@@ -1,53 +1,113 @@
-// Package statement describes SQL as a step, in the same way for each dialect.
+// Package statement describes an SQL request as an operation, in the same way for each dialect.
 package statement
 
 import (
 	"regexp"
+	"slices"
 	"strings"
+	"unicode"
+	"unicode/utf8"
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/sqlscan"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/words"
 )
 
-var (
-	table = regexp.MustCompile(`(?i)\b(?:FROM|INTO|UPDATE|COPY|TABLE)\s+(?:ONLY\s+)?([\pL_"][\pL\d_".]*)`)
-	// otherFrom matches the uses of FROM that no table follows.
-	otherFrom = regexp.MustCompile(`(?i)\b(?:EXTRACT ?\( ?\w+|DISTINCT) FROM\b`)
-	rollback  = regexp.MustCompile(`(?i)^(?:ROLLBACK|ABORT)\b[^;]*[; ]*$`)
-	commit    = regexp.MustCompile(`(?i)^(?:COMMIT|END)\b`)
-	write     = regexp.MustCompile(`(?i)^(?:INSERT|UPDATE|DELETE|MERGE|WITH)\b[^;]*[; ]*$`)
-	values    = regexp.MustCompile(`\$?\b\d[\d.]*(?: ?, ?\$?\d[\d.]*)*`)
-)
+// numberList matches a number or a numbered placeholder, or a list of them such as "$1, $2". A
+// shape leaves these out, because they differ between the rounds of a poll.
+var numberList = regexp.MustCompile(`\$?\b\d[\d.]*(?: ?, ?\$?\d[\d.]*)*`)
 
-// A migration repeats statements, as a poll does, and nothing else tells the two apart while a program starts.
-// schemaWork matches what tools for migrations send; see also [words.MigrationHistory]. If it misses a slow
-// migration, a program without a port can count as started too early, or one can run out of its Timeout.
+// schemaWork matches the shape of a statement that migration tools send; see also
+// [words.MigrationHistory]. A migration repeats statements, as a poll does, and nothing else tells
+// the two apart while a program starts. If the pattern misses a slow migration, a program without a
+// port can count as started too early, or a program can run out of its Timeout.
 var schemaWork = regexp.MustCompile(`(?i)^(?:CREATE|ALTER|DROP)\b|information_schema`)
 
-// Describe returns the step for a request. Its name is its verb and first table, such as "UPDATE orders".
+// Describe returns the operation for an SQL request. The operation is named after the request's
+// verb and first table, such as "UPDATE orders".
 //
-// text is the request on one line, without its comments. code also lacks its strings, and quotes names as the standard does.
-// A dialect adds the schema work that only it has.
-func Describe(text, code string) op.Operation {
-	o := op.Operation{Kind: op.Query, Text: text, Shape: values.ReplaceAllString(code, "")}
-	verb, _, _ := strings.Cut(strings.TrimLeft(code, "( "), " ")
-	o.Name.Verb = strings.ToUpper(strings.TrimRight(verb, ";"))
-	if m := table.FindStringSubmatch(otherFrom.ReplaceAllString(code, "")); m != nil {
-		o.Name.Target = strings.ReplaceAll(m[1], `"`, "")
+// sent holds the request's tokens, and gives the text for the trace. code holds the same tokens
+// after the dialect has replaced each string, and gives the name, the kind and the shape. The
+// caller sets IsMigration for the migration statements that only its dialect has.
+func Describe(sent, code sqlscan.Tokens) op.Operation {
+	line := code.OneLine()
+	verb, _, _ := strings.Cut(strings.TrimLeft(line, "( "), " ")
+	o := op.Operation{
+		Kind:  op.Query,
+		Name:  op.Name{Verb: strings.ToUpper(strings.TrimRight(verb, ";")), Target: firstTable(code)},
+		Text:  sent.OneLine(),
+		Shape: numberList.ReplaceAllString(line, ""),
 	}
-	switch {
+	switch first := code.At(nextCode(code, -1)); {
 	case o.Name.Verb == "BEGIN", o.Name.Verb == "START":
 		o.Kind = op.Begin
-	case commit.MatchString(o.Text):
+	case first.Is("COMMIT", "END"):
 		o.Kind = op.Commit
-	case rollback.MatchString(o.Text):
+	case first.Is("ROLLBACK", "ABORT") && code.IsOneStatement():
 		o.Kind = op.Rollback
-	case write.MatchString(o.Shape):
+	case first.Is("INSERT", "UPDATE", "DELETE", "MERGE", "WITH") && code.IsOneStatement():
 		o.Kind = op.Write
 	}
 	o.IsMigration = schemaWork.MatchString(o.Shape) || words.MigrationHistory.MatchString(o.Name.Target)
 	return o
 }
 
-// OneLine returns s with single spaces between its words.
-func OneLine(s string) string { return strings.Join(strings.Fields(s), " ") }
+// firstTable returns the first name in code that follows FROM, INTO, UPDATE, COPY or TABLE, with
+// any schema and without quotes. It returns "" if there is no such name.
+func firstTable(code sqlscan.Tokens) string {
+	var before sqlscan.Tokens // the tokens so far that are not blank
+	for i, t := range code {
+		if t.Is("FROM") && fromHasTable(before) || t.Is("INTO", "UPDATE", "COPY", "TABLE") {
+			at := nextCode(code, i)
+			if code.At(at).Is("ONLY") && startsName(code.At(nextCode(code, at))) {
+				at = nextCode(code, at)
+			}
+			if startsName(code.At(at)) {
+				return qualifiedName(code[at:])
+			}
+		}
+		if !t.IsBlank() {
+			before = append(before, t)
+		}
+	}
+	return ""
+}
+
+// fromHasTable reports whether a FROM that follows the tokens in before can introduce a table. The
+// FROM in "IS DISTINCT FROM x" and in "EXTRACT(epoch FROM x)" introduces a value.
+func fromHasTable(before sqlscan.Tokens) bool {
+	back := func(n int) sqlscan.Token { return before.At(len(before) - n) }
+	isExtract := back(3).Is("EXTRACT") && back(2).Is("(") && back(1).Kind == sqlscan.Word
+	return !isExtract && !back(1).Is("DISTINCT")
+}
+
+// nextCode returns the index of the first token after index i that is not blank, or an index past
+// the end of code if there is no such token.
+func nextCode(code sqlscan.Tokens, i int) int {
+	i++
+	for i < len(code) && code[i].IsBlank() {
+		i++
+	}
+	return i
+}
+
+// startsName reports whether t can start the name of a table. A variable such as @id cannot.
+func startsName(t sqlscan.Token) bool {
+	first, _ := utf8.DecodeRuneInString(t.Text)
+	return t.Kind == sqlscan.QuotedName || t.Kind == sqlscan.Word && (first == '_' || unicode.IsLetter(first))
+}
+
+// qualifiedName returns the name at the start of code, such as public.orders, without its quotes.
+func qualifiedName(code sqlscan.Tokens) string {
+	if end := slices.IndexFunc(code, func(t sqlscan.Token) bool { return t.Name() == "" && !t.Is(".") }); end >= 0 {
+		code = code[:end]
+	}
+	var name strings.Builder
+	for _, t := range code {
+		if t.Is(".") {
+			name.WriteByte('.')
+		}
+		name.WriteString(t.Name())
+	}
+	return name.String()
+}
