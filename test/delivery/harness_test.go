@@ -41,7 +41,7 @@ type testCase struct {
 func flawCases() []testCase { return slices.Concat(inboxCases(), orderCases(), relayCases()) }
 
 func allCases() []testCase {
-	return slices.Concat(flawCases(), resultCases(), compareCases(), acceptCases(), storedCases(), driverCases(), misuseCases(), httpCases(), lateAnswerCases())
+	return slices.Concat(flawCases(), resultCases(), compareCases(), acceptCases(), storedCases(), driverCases(), misuseCases(), httpCases(), lateAnswerCases(), quotingCases())
 }
 
 // TestMain has more cases run at once than there are processors, since those of programs mostly wait.

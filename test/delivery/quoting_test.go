@@ -1,0 +1,41 @@
+package delivery
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"regexp"
+)
+
+// quotedClaimSQL records a message in the inbox. Its strings hold an apostrophe, a semicolon and
+// the start of a comment, and all of them come before the name of its table.
+const quotedClaimSQL = `WITH note AS (SELECT $$it's; from here$$, E'it\'s', 'a--b') ` +
+	`INSERT INTO inbox (id) SELECT $1::text FROM note`
+
+// quotingCases check that the strings in a PostgreSQL statement change neither the name of its
+// scenarios nor its text in the trace. The first handler is the right twin of the second.
+func quotingCases() []testCase {
+	creditAndClaim := func(ctx context.Context, db execer, e event) error {
+		return errors.Join(run(ctx, db, creditSQL, e.Account, e.Cents), run(ctx, db, quotedClaimSQL, e.ID))
+	}
+	inTransaction := func(ctx context.Context, a *app, e event) error {
+		if isSeen, err := a.isInInbox(e); err != nil || isSeen {
+			return err
+		}
+		return a.inTx(ctx, func(tx *sql.Tx) error { return creditAndClaim(ctx, tx, e) })
+	}
+	withoutTransaction := func(ctx context.Context, a *app, e event) error {
+		if isSeen, err := a.isInInbox(e); err != nil || isSeen {
+			return err
+		}
+		return creditAndClaim(ctx, a.db, e)
+	}
+	return []testCase{
+		{name: "quotedClaim", only: "message_1/crash", test: messages(newService("", inTransaction))},
+		{
+			name: "quotedClaimOutside", only: "message_1/crash", test: messages(newService("", withoutTransaction)),
+			fails: `crashes before WITH inbox, accounts.cents is 200, but should be 100.*` +
+				regexp.QuoteMeta(`$$it's; from here$$, E'it\'s', 'a--b') INSERT`),
+		},
+	}
+}
