@@ -11,6 +11,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kbin"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
 // This file carries a connection to kfake, one request at a time, as a broker serves them.
@@ -66,32 +68,46 @@ func readFrame(from io.Reader) ([]byte, error) {
 	if size > 1<<28 {
 		return nil, errors.New("invalid size of a frame")
 	}
-	frame := make([]byte, size)
-	_, err := io.ReadFull(from, frame)
-	return frame, err
+	return op.AppendRead(nil, from, int(size))
 }
 
 func sized(frame []byte) []byte {
 	return append(binary.BigEndian.AppendUint32(nil, uint32(len(frame))), frame...)
 }
 
+// decode sets the header and the request of x from a client's frame.
 func (x *exchange) decode(frame []byte) error {
+	if err := x.decodeHeader(frame); err != nil {
+		return err
+	}
+	if x.request.Key() == kmsg.ApiVersions.Int16() {
+		// A client may try a version that kmsg does not know, so the frame is forwarded as it is.
+		x.header = frame
+		return nil
+	}
+	return x.request.ReadFrom(frame[len(x.header):])
+}
+
+// decodeHeader sets x.header to the request header at the start of frame, and x.request to an empty
+// request of the type and version that the header names.
+func (x *exchange) decodeHeader(frame []byte) error {
 	r := kbin.Reader{Src: frame}
-	if x.request = kmsg.RequestForKey(r.Int16()); x.request == nil {
+	x.request = kmsg.RequestForKey(r.Int16())
+	if x.request == nil {
 		return errors.New("unknown kind of request")
 	}
 	x.request.SetVersion(r.Int16())
 	r.Int32()          // the correlation ID
 	r.NullableString() // the client's ID
 	if x.request.IsFlexible() {
-		kmsg.SkipTags(&r)
+		// kmsg.SkipTags would go on after the end of the frame, for up to 2^32 tags.
+		for tags := r.Uvarint(); tags > 0 && r.Ok(); tags-- {
+			r.Uvarint() // the tag's key
+			r.Span(int(r.Uvarint()))
+		}
 	}
 	x.header = frame[:len(frame)-len(r.Src)]
-	if x.request.Key() == kmsg.ApiVersions.Int16() { // a client may try a version that is not known
-		x.header = frame
-		return r.Complete()
-	}
-	return errors.Join(r.Complete(), x.request.ReadFrom(r.Src))
+	return r.Complete()
 }
 
 // send passes on the request as it is now.

@@ -1,12 +1,16 @@
 package kafkatest
 
 import (
+	"bytes"
 	"context"
+	"net"
 	"testing"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/deliverylint/deliverylint/deliverytest/internal/fuzztest"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op/optest"
 )
@@ -48,4 +52,77 @@ func TestProxy(t *testing.T) {
 			}
 		})
 	}
+}
+
+// sampleRequests returns frames that franz-go has encoded, for an old and a new version of several
+// requests.
+func sampleRequests() (frames []string) {
+	topic := "orders"
+	for _, request := range []kmsg.Request{
+		&kmsg.MetadataRequest{Topics: []kmsg.MetadataRequestTopic{{Topic: &topic}}},
+		&kmsg.HeartbeatRequest{Group: "g", MemberID: "m"},
+		&kmsg.ProduceRequest{Acks: -1, Topics: []kmsg.ProduceRequestTopic{{Topic: topic}}},
+		&kmsg.ApiVersionsRequest{ClientSoftwareName: "test"},
+	} {
+		for _, version := range []int16{1, request.MaxVersion()} {
+			request.SetVersion(version)
+			frame := kmsg.NewRequestFormatter(kmsg.FormatterClientID("c")).AppendRequest(nil, request, 7)
+			frames = append(frames, string(frame))
+		}
+	}
+	return frames
+}
+
+// A sink is a connection that collects the bytes that are written to it.
+type sink struct {
+	net.Conn
+
+	// written holds the bytes that have been written.
+	written []byte
+}
+
+func (s *sink) Write(p []byte) (int, error) {
+	s.written = append(s.written, p...)
+	return len(p), nil
+}
+
+func TestRequestsPassUnchanged(t *testing.T) {
+	for _, frame := range sampleRequests() {
+		server := new(sink)
+		x := &exchange{server: server}
+		if err := x.decode([]byte(frame[4:])); err != nil {
+			t.Fatal(err)
+		}
+		if err := x.send(); err != nil || string(server.written) != frame {
+			t.Errorf("%q is forwarded as %q, %v", frame, server.written, err)
+		}
+	}
+}
+
+// FuzzFraming checks the proxy's reading of a frame and of the request header in the frame. The body
+// of a request is left to kmsg.
+func FuzzFraming(f *testing.F) {
+	const endlessTags = "\x00\x00\x00\x0f\x00\x03\x00\x09\x00\x00\x00\x07\xff\xff\xff\xff\xff\xff\x0f"
+	fuzztest.Run(f, append(sampleRequests(), endlessTags), func(t *testing.T, input []byte) {
+		frame, err := readFrame(bytes.NewReader(input))
+		if err != nil {
+			return
+		}
+		if !bytes.HasPrefix(input, sized(frame)) {
+			t.Fatalf("the frame is forwarded as %q", sized(frame))
+		}
+		var x, headerOnly exchange
+		if x.decodeHeader(frame) != nil {
+			return
+		}
+		if correlationID := frame[4:8]; !bytes.HasPrefix(x.responseHeader(), correlationID) {
+			t.Errorf("the response would have the header %q", x.responseHeader())
+		}
+		if err := headerOnly.decodeHeader(x.header); err != nil || !bytes.Equal(headerOnly.header, x.header) {
+			t.Errorf("the header %q alone is read as %q, %v", x.header, headerOnly.header, err)
+		}
+		if headerOnly.decodeHeader(x.header[:len(x.header)-1]) == nil {
+			t.Errorf("the header %q is complete without its last byte", x.header)
+		}
+	})
 }

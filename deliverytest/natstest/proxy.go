@@ -44,21 +44,25 @@ type operation struct {
 	header, body []byte
 }
 
-func readOperation(from *bufio.Reader) (o operation, err error) {
-	if o.raw, err = from.ReadBytes('\n'); err != nil {
-		return o, err
+// readOperation reads the next protocol line, and the payload that the line announces. After an
+// error it returns the zero operation.
+func readOperation(from *bufio.Reader) (operation, error) {
+	line, err := from.ReadBytes('\n')
+	if err != nil {
+		return operation{}, err
 	}
-	words := strings.Fields(string(o.raw))
+	// A subject may contain other white space, such as U+00A0.
+	words := strings.FieldsFunc(string(line), func(r rune) bool { return strings.ContainsRune(" \t\r\n", r) })
 	if len(words) == 0 {
-		return o, nil
+		return operation{raw: line}, nil
 	}
-	o.verb, o.args = strings.ToUpper(words[0]), words[1:]
+	o := operation{raw: line, verb: strings.ToUpper(words[0]), args: words[1:]}
 	sizes := map[string]int{"PUB": 1, "MSG": 1, "HPUB": 2, "HMSG": 2}[o.verb]
 	if sizes == 0 {
 		return o, nil
 	}
 	if len(o.args) <= sizes {
-		return o, errors.New("a message has no size")
+		return operation{}, errors.New("a message has no size")
 	}
 	size, err := strconv.Atoi(o.args[len(o.args)-1])
 	headerSize := 0
@@ -66,14 +70,18 @@ func readOperation(from *bufio.Reader) (o operation, err error) {
 		headerSize, err = strconv.Atoi(o.args[len(o.args)-2])
 	}
 	if err != nil || headerSize < 0 || size < headerSize || size > 1<<28 {
-		return o, errors.New("a message has an invalid size")
+		return operation{}, errors.New("a message has an invalid size")
 	}
-	start := len(o.raw)
-	o.raw = append(o.raw, make([]byte, size+len("\r\n"))...)
-	o.verb, o.args = strings.TrimPrefix(o.verb, "H"), o.args[:len(o.args)-sizes]
-	o.header, o.body = o.raw[start:start+headerSize], o.raw[start+headerSize:start+size]
-	_, err = io.ReadFull(from, o.raw[start:])
-	return o, err
+	o.raw, err = op.AppendRead(line, from, size+len("\r\n"))
+	if err != nil {
+		return operation{}, err
+	}
+	payload := o.raw[len(line):]
+	o.verb = strings.TrimPrefix(o.verb, "H")
+	o.args = o.args[:len(o.args)-sizes]
+	o.header = payload[:headerSize]
+	o.body = payload[headerSize:size]
+	return o, nil
 }
 
 func (c *client) Serve(_ context.Context, conn net.Conn) {

@@ -2,15 +2,21 @@ package natstest
 
 import (
 	"bufio"
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
+	"io"
+	"net"
+	"slices"
 	"strings"
 	"testing"
 
+	natsd "github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/deliverylint/deliverylint/deliverytest/internal/fuzztest"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op/optest"
 )
@@ -92,4 +98,83 @@ func TestReadOperation(t *testing.T) {
 			t.Errorf("%q gives %s, want %s", text, got, want)
 		}
 	}
+}
+
+// FuzzReadOperation checks that an operation is forwarded byte for byte, and that the functions
+// which inspect an operation accept every result of readOperation.
+func FuzzReadOperation(f *testing.F) {
+	seeds := []string{
+		"PUB a.b reply 4\r\nx\r\ny\r\n", "PUB $JS.API.STREAM.CREATE.s 0\r\n\r\n", "SUB a.* 1\r\nPING\r\n", "PUB\r\n",
+		"HPUB a 28 29\r\nNATS/1.0\r\nNats-Msg-Id: 1\r\n\r\nx\r\n", "HPUB $KV.b.k 16 16\r\nNATS/1.0 503\r\n\r\n\r\n",
+	}
+	fuzztest.Run(f, seeds, func(t *testing.T, input []byte) {
+		o, err := readOperation(bufio.NewReader(bytes.NewReader(input)))
+		x := &connection{client: &client{server: new(server), creators: map[string]int{}}}
+		x.follow(o)
+		if err != nil {
+			return
+		}
+		if len(o.raw) == 0 || !bytes.HasPrefix(input, o.raw) {
+			t.Errorf("the operation is forwarded as %q", o.raw)
+		}
+		if o.verb == "PUB" {
+			if m := o.message(); m.Topic == "" || !strings.HasPrefix(o.args[0], m.Topic) {
+				t.Errorf("the subject %q gives the topic %q", o.args[0], m.Topic)
+			}
+		}
+	})
+}
+
+// A parsingServer is a stand-in for a NATS server. It parses what a client sends, responds to each
+// PING, and passes each publish to the channel.
+type parsingServer chan operation
+
+// InProcessConn implements [nats.InProcessConnProvider].
+func (s parsingServer) InProcessConn() (net.Conn, error) {
+	clientEnd, serverEnd := net.Pipe()
+	go func() {
+		defer close(s)
+		io.WriteString(serverEnd, `INFO {"headers":true,"max_payload":100000000}`+"\r\n")
+		for from := bufio.NewReader(serverEnd); ; {
+			switch o, err := readOperation(from); {
+			case err != nil:
+				return
+			case o.verb == "PING":
+				io.WriteString(serverEnd, "PONG\r\n")
+			case o.verb == "PUB":
+				s <- o
+			}
+		}
+	}()
+	return clientEnd, nil
+}
+
+// FuzzPublish checks that the proxy reads the message that nats.go has sent. The input has the form
+// SUBJECT|ID|BODY.
+func FuzzPublish(f *testing.F) {
+	published := make(parsingServer, 1)
+	conn := must(nats.Connect("", nats.InProcessServer(published), nats.NoReconnect(), nats.Timeout(patience)))
+	f.Cleanup(conn.Close)
+	seeds := []string{"orders.new||{}", "a|m1|x\r\nPING\r\n", "no\u00a0break.café|2|"}
+	fuzztest.Run(f, seeds, func(t *testing.T, input string) {
+		subject, rest, _ := strings.Cut(input, "|")
+		id, body, _ := strings.Cut(rest, "|")
+		if !natsd.IsValidPublishSubject(subject) || strings.ContainsAny(subject+id, " \t\r\n") || bucketOf(subject) != "" {
+			return
+		}
+		sent := &nats.Msg{Subject: subject, Reply: "inbox", Data: []byte(body)}
+		if id != "" {
+			sent.Header = nats.Header{jetstream.MsgIDHeader: {id}}
+		}
+		if err := conn.PublishMsg(sent); err != nil {
+			t.Fatal(err)
+		}
+		o := <-published
+		if !slices.Equal(o.args, []string{subject, "inbox"}) {
+			t.Fatalf("the arguments are %q", o.args)
+		}
+		if m := o.message(); m.Topic != subject || m.ID != id || string(m.Body) != body {
+			t.Errorf("the message is %+v", m)
+		}
+	})
 }

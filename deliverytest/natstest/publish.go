@@ -23,10 +23,19 @@ import (
 // refusal is the answer to a publish that fails.
 const refusal = `{"error":{"code":503,"err_code":10023,"description":"` + op.InjectedFailure + `"}}`
 
-func (o operation) headers() (header nats.Header) {
-	if len(o.header) > 0 {
-		header, _ = nats.DecodeHeadersMsg(o.header) // no consumer can read one that is damaged
+// headers returns the headers of a message, or nil if the message has none. It also returns nil for
+// a malformed header block, which no consumer could read either.
+func (o operation) headers() nats.Header {
+	if len(o.header) == 0 {
+		return nil
 	}
+	// DecodeHeadersMsg panics if the version is followed by less than a status code of three digits.
+	firstLine, _, _ := strings.Cut(string(o.header), "\n")
+	status := strings.TrimPrefix(strings.TrimSuffix(firstLine, "\r"), "NATS/1.0")
+	if status != "" && len(strings.TrimSpace(status)) < 3 {
+		return nil
+	}
+	header, _ := nats.DecodeHeadersMsg(o.header)
 	return header
 }
 

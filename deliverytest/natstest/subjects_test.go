@@ -3,10 +3,12 @@ package natstest
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/nats-io/nats.go"
 
+	"github.com/deliverylint/deliverylint/deliverytest/internal/fuzztest"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
@@ -49,4 +51,30 @@ func TestSubjects(t *testing.T) {
 	if missing := must(c.send(Message{Subject: "s.fed"}, "")); missing != "" || !slices.Equal(c.UnusedSubscriptions(), []string{"plain.*", "s.unfed"}) {
 		t.Errorf("the unfed subjects are %q; %s", c.UnusedSubscriptions(), missing)
 	}
+}
+
+// FuzzReceipt checks that the proxy reads an acknowledgement subject as nats.go does, and can put
+// the subject together again.
+func FuzzReceipt(f *testing.F) {
+	seeds := []string{"S.c.1.20.3.1700000000.0", "domain.account.S.c.1.20.3.1700000000.0.token"}
+	fuzztest.Run(f, seeds, func(t *testing.T, input string) {
+		subject := ackPrefix + input
+		prefix, r := parseReceipt(subject)
+		want, err := (&nats.Msg{Reply: subject, Sub: new(nats.Subscription)}).Metadata()
+		if (r == nil) != (err != nil) {
+			t.Fatalf("the receipt is %q, but the error of nats.go is %v", r, err)
+		}
+		if r == nil {
+			return
+		}
+		if prefix+strings.Join(r, ".") != subject || r[streamWord] != want.Stream || r[consumerWord] != want.Consumer {
+			t.Errorf("got %q and %q, want %+v", prefix, r, want)
+		}
+		// The two parsers may differ on a number that overflows, which no server sends.
+		for word, number := range map[int]uint64{countWord: want.NumDelivered, sequenceWord: want.Sequence.Stream} {
+			if len(r[word]) < 19 && r.number(word) != number {
+				t.Errorf("%q is read as %d, want %d", r[word], r.number(word), number)
+			}
+		}
+	})
 }

@@ -4,7 +4,8 @@ import (
 	"bufio"
 	"encoding/binary"
 	"errors"
-	"io"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
 // This file reads and writes the frames of AMQP 0-9-1. The client library keeps its own code for that private.
@@ -74,10 +75,12 @@ func readFrame(from *bufio.Reader) (frame, error) {
 	if size > 1<<28 {
 		return f, errors.New("invalid size of a frame")
 	}
-	raw := make([]byte, 7+size+1)
-	_, err = io.ReadFull(from, raw)
+	raw, err := op.AppendRead(nil, from, int(7+size+1))
+	if err != nil {
+		return f, err
+	}
 	f.payload = raw[7 : 7+size]
-	return f, err
+	return f, nil
 }
 
 func (f frame) encode() []byte {

@@ -16,6 +16,7 @@ func TestProxy(t *testing.T) {
 	if os.Getenv(variable) == "" {
 		t.Skip("it needs " + variable)
 	}
+	t.Run("topic routing", testTopicRouting)
 	withQueue := func(c op.Client, addr string, use func(*amqp.Channel, amqp.Queue) error) error {
 		conn, err := amqp.DialConfig("amqp://"+addr, amqp.Config{SASL: []amqp.Authentication{c.(*client).uri.PlainAuth()}, Vhost: c.(*client).uri.Vhost})
 		if err != nil {

@@ -61,19 +61,39 @@ func selects(kind, pattern, key string) bool {
 	case "direct":
 		return pattern == key
 	case "topic":
-		return matchesWords(strings.Split(pattern, "."), strings.Split(key, "."))
+		return matchesWords(wordsOf(pattern), wordsOf(key))
 	}
 	return true
 }
 
-func matchesWords(pattern, words []string) bool {
-	switch {
-	case len(pattern) == 0:
-		return len(words) == 0
-	case pattern[0] == "#":
-		return matchesWords(pattern[1:], words) || len(words) > 0 && matchesWords(pattern, words[1:])
+// wordsOf splits a routing key or a binding key at its dots. As in RabbitMQ, the empty key has no
+// words, so the pattern "*" does not match the empty key.
+func wordsOf(key string) []string {
+	if key == "" {
+		return nil
 	}
-	return len(words) > 0 && (pattern[0] == "*" || pattern[0] == words[0]) && matchesWords(pattern[1:], words[1:])
+	return strings.Split(key, ".")
+}
+
+// matchesWords reports whether the words of a routing key match the words of a topic pattern, in
+// which "*" stands for one word and "#" for any number of words.
+func matchesWords(pattern, words []string) bool {
+	// matched[n] is true if the part of the pattern read so far matches the first n words. Unlike
+	// backtracking, this table does not take exponential time for a pattern with many "#".
+	matched := make([]bool, len(words)+1)
+	matched[0] = true
+	for _, p := range pattern {
+		next := make([]bool, len(matched))
+		for n := range next {
+			if p == "#" {
+				next[n] = matched[n] || n > 0 && next[n-1]
+			} else {
+				next[n] = n > 0 && matched[n-1] && (p == "*" || p == words[n-1])
+			}
+		}
+		matched = next
+	}
+	return matched[len(words)]
 }
 
 // isBound reports whether a queue has a binding to an exchange. The caller holds s.mu.

@@ -2,7 +2,10 @@ package redistest
 
 import (
 	"regexp"
+	"strings"
 	"testing"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/fuzztest"
 )
 
 var byShape = &naming{isWord: regexp.MustCompile(`^[a-z_]{2,}$`).MatchString}
@@ -25,4 +28,18 @@ func TestFamily(t *testing.T) {
 			t.Errorf("%q in database %d has the family %q, want %q", k.name, k.db, got, want)
 		}
 	}
+}
+
+// FuzzKeyPattern checks that a key pattern contains no ID, and is its own key pattern.
+func FuzzKeyPattern(f *testing.F) {
+	seeds := []string{"lock:order:17", "cart:{17}:items", "rate/10.0.0.1/min", "order_lock_17", "seen-6f1c-abcd", "a=b#c@d|e"}
+	fuzztest.Run(f, seeds, func(t *testing.T, name string) {
+		pattern := byShape.family(key{name: name})
+		if pattern == "" || strings.ContainsAny(pattern, "0123456789") {
+			t.Errorf("the key pattern is %q", pattern)
+		}
+		if again := byShape.family(key{name: pattern}); again != pattern {
+			t.Errorf("the key pattern %q has the key pattern %q", pattern, again)
+		}
+	})
 }

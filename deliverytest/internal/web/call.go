@@ -106,6 +106,7 @@ func (d *description) inspectOuter(name, value string) {
 // inspect notes a value that is named like a secret. An amount of tokens is none.
 func (d *description) inspect(name, value string) {
 	isVolatile := words.VolatileSecret.MatchString(name)
+	value = strings.TrimRight(value, " ")
 	if value == "" || words.IdempotencyKey.MatchString(name) || !state.SecretName.MatchString(name) || isVolatile && number.MatchString(value) {
 		return
 	}

@@ -2,13 +2,18 @@ package web
 
 import (
 	"bufio"
+	"bytes"
+	"compress/gzip"
 	"fmt"
 	"io"
 	"net/http"
+	"reflect"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/deliverylint/deliverylint/deliverytest/internal/fuzztest"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/source"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
@@ -62,4 +67,51 @@ func TestDescribe(t *testing.T) {
 			t.Errorf("%s:\n got %s\nwant %s", c.line, got, c.want)
 		}
 	}
+}
+
+// FuzzDescribe checks that the description of a request is deterministic, does not depend on the
+// compression of the body, has no empty secret, and keeps variable parts of the path out of the name.
+func FuzzDescribe(f *testing.F) {
+	seeds := []string{
+		"POST /bot12:AbC/send?chat=7&k=s3cr3t HTTP/1.1\nIdempotency-Key: k\nAuthorization: Bearer abc\n\n{\"n\": 1}",
+		"PUT /files/a%2Fb?X-Amz-Signature=ab12&sig=x HTTP/1.1\nAuthorization: Basic YTpi\n\n<Password>p</Password>",
+		"POST /pay HTTP/1.1\n\n" + `{"credentials": {"a": ["b c"]}, "token": "d e", "data": "{\"api_key\": \"f\"}"}`,
+		"POST /token HTTP/1.1\nContent-Type: application/x-www-form-urlencoded\n\ngrant_type=password&password=a+b",
+		"POST /mail HTTP/1.1\nContent-Type: multipart/form-data; boundary=x\n\n" +
+			"--x\r\nContent-Disposition: form-data; name=to; filename=f\r\n\r\nann\r\n--x--\r\n",
+	}
+	h := host{"h", regexp.MustCompile(`^[a-z]+$`).MatchString}
+	describe := func(r *http.Request, body []byte) (op.Operation, string) {
+		o, key := h.describe(r, body)
+		slices.Sort(o.HTTP.Secrets)
+		slices.Sort(o.HTTP.Volatile)
+		return o, key
+	}
+	compressor, _ := gzip.NewWriterLevel(nil, gzip.NoCompression)
+	fuzztest.Run(f, seeds, func(t *testing.T, input string) {
+		from := bufio.NewReader(strings.NewReader(input))
+		r, err := http.ReadRequest(from)
+		if err != nil || r.Header.Get("Content-Encoding") != "" {
+			return
+		}
+		body, _ := io.ReadAll(from)
+		o, key := describe(r, body)
+		for _, part := range strings.Split(o.Name.Target, "/")[1:] {
+			if part != "" && part != "ID" && !h.isWord(part) {
+				t.Errorf("the name %q has a variable part", o.Name)
+			}
+		}
+		if slices.Contains(o.HTTP.Secrets, "") {
+			t.Errorf("the secrets are %q", o.HTTP.Secrets)
+		}
+
+		var compressed bytes.Buffer
+		compressor.Reset(&compressed)
+		compressor.Write(body)
+		compressor.Close()
+		r.Header.Set("Content-Encoding", "gzip")
+		if again, keyAgain := describe(r, compressed.Bytes()); !reflect.DeepEqual(again, o) || keyAgain != key {
+			t.Errorf("with compression, the description is\n%+v\nwant\n%+v", again, o)
+		}
+	})
 }
