@@ -6,7 +6,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/command"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/idle"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/judge"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
@@ -48,9 +47,9 @@ type Process struct {
 
 	// Only a program has these. ports holds those on which its commands serve, and
 	// isHeld reports whether one of its routines has had to wait for a race to begin.
-	commands []*command.Command
+	commands []child
 	networks []*sandbox.Network
-	reserved []*command.Port
+	reserved []reservation
 	ports    []int
 	isHeld   bool
 	// portFor holds the port that stands for each of the program's, and listeners the first command that has listened on each.

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/command"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/fault"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/idle"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/judge"
@@ -137,7 +136,7 @@ func (g *program) attend(p *Process, w *work) error {
 
 // closedPort names what a program must do to serve on the given ports, or returns "".
 func (p *Process) closedPort(ports ...int) string {
-	if i := slices.IndexFunc(ports, func(port int) bool { return !command.IsOpen(p.portOf(port)) }); i >= 0 {
+	if i := slices.IndexFunc(ports, func(port int) bool { return !p.run.machine.isOpen(p.portOf(port)) }); i >= 0 {
 		return fmt.Sprintf("accept connections on the port %d", ports[i])
 	}
 	return ""

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
@@ -81,13 +80,13 @@ func (p *Process) connections() (n int) {
 
 // FreePort reserves a port for the program of p.
 func (p *Process) FreePort() int {
-	port, err := command.ReserveFree()
+	port, err := p.run.machine.reserveFree()
 	if err != nil {
 		p.run.giveUp(judge.Misuse, err.Error())
 		return 0
 	}
-	p.run.locked(func() { p.reserved, p.portFor[port.Number] = append(p.reserved, port), port.Number })
-	return port.Number
+	p.run.locked(func() { p.reserved, p.portFor[port.port] = append(p.reserved, port), port.port })
+	return port.port
 }
 
 // prepareCommand builds a command and reserves its port. Both can take any time. Only a closed command has a network.
@@ -122,7 +121,7 @@ func (p *Process) build(c Command) (binary command.Binary, err error) {
 	if err != nil {
 		return binary, err
 	}
-	switch binary, err = p.run.builder.Build(command.Source{Path: path, Flags: c.BuildFlags, MayBeOpen: c.Open}); {
+	switch binary, err = p.run.machine.build(command.Source{Path: path, Flags: c.BuildFlags, MayBeOpen: c.Open}); {
 	case err != nil:
 	case !binary.IsSandboxed && len(c.Routes)+len(c.BuildFlags) > 0:
 		err = errors.New("a binary can have no Routes and no BuildFlags. Pass the directory of its main package")
@@ -147,14 +146,14 @@ func (p *Process) reserveFixed(number int, binary command.Binary) error {
 		return fmt.Errorf("the Port %d is not valid", number)
 	}
 	const patience = 10 * time.Minute
-	port, err := command.Reserve(number)
-	for began := time.Now(); err != nil; port, err = command.Reserve(number) {
+	port, err := r.machine.reserve(number)
+	for began := time.Now(); err != nil; port, err = r.machine.reserve(number) {
 		if !p.sleep(100*time.Millisecond) || time.Since(began) > patience {
 			return fmt.Errorf("tests take turns at the Port by holding its UDP twin: %w", err)
 		}
 	}
 	r.locked(func() { p.reserved, p.portFor[number], r.fixedPort = append(p.reserved, port), number, number })
-	if command.IsOpen(number) {
+	if r.machine.isOpen(number) {
 		return fmt.Errorf("something else listens on the port %d, and would get the requests of the test", number)
 	}
 	return nil
@@ -171,7 +170,7 @@ func (p *Process) startCommand(cmd *exec.Cmd, network *sandbox.Network, port int
 		}
 	}
 	r := p.run
-	c, err := command.Start(cmd, func(line string) { r.locked(func() { r.trace.Prints(p.name, r.hide(line)) }) }, p.exited)
+	c, err := r.machine.start(cmd, func(line string) { r.locked(func() { r.trace.Prints(p.name, r.hide(line)) }) }, p.exited)
 	if err != nil {
 		return err
 	}
@@ -185,21 +184,21 @@ func (p *Process) startCommand(cmd *exec.Cmd, network *sandbox.Network, port int
 }
 
 // exited is told that a command of p has ended.
-func (p *Process) exited(exit *os.ProcessState) {
+func (p *Process) exited(status string) {
 	r := p.run
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	switch {
 	case p.Phase == idle.Ended: // the test has killed it
 	case r.fault.IsReached(), !p.signalled.IsZero(): // as after log.Fatal; a supervisor would start it again
-		r.trace.Event(p.name, "exits with "+exit.String(), "")
+		r.trace.Event(p.name, "exits with "+status, "")
 		p.end()
 	case p.work == nil && r.trace.HasPrinted("address already in use"):
 		r.giveUpLocked(judge.Misuse, "the program exits, since its port is in use. Give it one from Process.FreePort, or name its fixed one in Program.Port")
 	case p.work == nil:
-		r.giveUpLocked(judge.Misuse, "the program exits as it starts, with "+exit.String())
+		r.giveUpLocked(judge.Misuse, "the program exits as it starts, with "+status)
 	default:
-		r.giveUpLocked(judge.Exited, "the program exits with "+exit.String())
+		r.giveUpLocked(judge.Exited, "the program exits with "+status)
 	}
 }
 

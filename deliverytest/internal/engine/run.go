@@ -9,7 +9,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/command"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/fault"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/idle"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/judge"
@@ -23,7 +22,8 @@ import (
 // A run is one execution of the service, on servers of its own.
 type run struct {
 	*Spec
-	builder      *command.Builder
+	machine      machine
+	pool         *pool
 	traffic      *traffic
 	seed         state.Seed
 	placeholders *state.Placeholders
@@ -109,15 +109,12 @@ type system interface {
 	checkTime(c *call, multiple time.Duration) error
 }
 
-// epoch is earlier than any time that a test can have read for its messages.
-var epoch = time.Now()
-
 // newRun returns a run on a copy of a template, or on empty servers if that is nil.
 func (t *Test) newRun(from *template) (*run, error) {
-	r := &run{Spec: t.Spec, builder: &t.builder, traffic: &t.traffic, secrets: &t.secrets, placeholders: t.placeholders, outdated: t.outdated, isShared: t.isShared, over: make(chan struct{})}
+	r := &run{Spec: t.Spec, machine: t.machine, pool: t.pool, traffic: &t.traffic, secrets: &t.secrets, placeholders: t.placeholders, outdated: t.outdated, isShared: t.isShared, over: make(chan struct{})}
 	r.open, r.states, r.deduplicated = map[serverKey]op.Server{}, map[string]*sharedState{}, map[[2]string]bool{}
 	r.changed.L, r.watch = &r.mu, idle.Watch{Profile: new(idle.Profile), Fault: &r.fault}
-	r.clock = state.Clock{Epoch: epoch, Began: time.Now()}
+	r.clock = state.Clock{Epoch: t.pool.epoch, Began: time.Now()}
 	r.become(function{r}, 30*time.Second, 12)
 	if from == nil {
 		return r, nil
@@ -205,9 +202,6 @@ func (r *run) newProcess() (*Process, error) {
 	return p, nil
 }
 
-// starts lets Start use the environment or a global configuration, although runs go in parallel.
-var starts sync.Mutex
-
 // spawn starts a process. If resumed is not nil, it takes over that work from a program that has ended.
 func (r *run) spawn(resumed *work, isStandby bool) (*Process, error) {
 	p, err := r.newProcess()
@@ -222,8 +216,8 @@ func (r *run) spawn(resumed *work, isStandby bool) (*Process, error) {
 			r.trace.Event(p.name, "starts", "")
 		}
 	})
-	starts.Lock()
-	p.letOthersStart = sync.OnceFunc(starts.Unlock)
+	r.pool.starting.lock()
+	p.letOthersStart = sync.OnceFunc(r.pool.starting.unlock)
 	defer p.letOthersStart()
 	err = r.prepare("Start", func() (err error) {
 		p.handle, err = r.Start(p)
@@ -274,7 +268,7 @@ func (r *run) stop(p *Process) error {
 	p.cleanups, p.reserved = nil, nil
 	r.mu.Unlock()
 	for _, port := range reserved {
-		port.Release()
+		port.release()
 	}
 	for _, l := range links {
 		if l.Wait(); isBroker(l) {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/plan"
@@ -16,18 +17,52 @@ import (
 // program mostly wait for its timers, so that many more can go at once.
 const capacity, functionRuns, programRuns = 96, 6, 32
 
-var (
-	// slots holds the parts of the capacity that are in use. A run takes all of its parts at once, with taking held.
-	slots  = make(chan struct{}, capacity)
-	taking sync.Mutex
-)
+// A pool holds what the runs of all tests in one test binary share.
+type pool struct {
+	// slots has an element for each part of the capacity that is in use.
+	slots chan struct{}
+	// taking is held while a run takes its slots, so that two runs cannot each wait with half of theirs.
+	taking chanMutex
+	// starting is held during each call of Start. Start may therefore use environment
+	// variables or a global configuration, although runs go in parallel.
+	starting chanMutex
+	// epoch is earlier than any time that a test can have put into its messages.
+	epoch time.Time
+}
+
+// sharedPool is the pool of this test binary.
+var sharedPool = newPool()
+
+func newPool() *pool {
+	return &pool{slots: make(chan struct{}, capacity), taking: newChanMutex(), starting: newChanMutex(), epoch: time.Now()}
+}
+
+// A chanMutex is a mutex that may be held while its holder sleeps. The fake clock of the engine's
+// tests advances while a goroutine waits for a channel, but not while it waits for a [sync.Mutex].
+type chanMutex chan struct{}
+
+func newChanMutex() chanMutex { return make(chanMutex, 1) }
+
+func (m chanMutex) lock()   { m <- struct{}{} }
+func (m chanMutex) unlock() { <-m }
+
+// once returns a function that calls f on its first call, and always returns that result.
+// It is like [sync.OnceValue], but other callers wait for a [chanMutex].
+func once(f func() *execution) func() *execution {
+	mu, get := newChanMutex(), sync.OnceValue(f)
+	return func() *execution {
+		mu.lock()
+		defer mu.unlock()
+		return get()
+	}
+}
 
 // A schedule is the part of a test that lets its runs go in parallel.
 type schedule struct {
 	// share is the part of the capacity that each run takes.
 	share int
 	// oneRun is held by each run if they must take turns.
-	oneRun sync.Mutex
+	oneRun chanMutex
 	// executions holds a function for each trial, which plays it at most once.
 	executions map[*plan.Scenario]func() *execution
 	// workers play trials ahead, until isDone is set.
@@ -53,15 +88,15 @@ func shareFor(p *Process) (int, error) {
 // withRun calls play for a new run that takes the given share, and returns that run when it has ended. It is nil if it could not begin.
 func (t *Test) withRun(from *template, share int, play func(*run) error) (*run, error) {
 	if t.isShared || t.fixedPort != 0 {
-		t.oneRun.Lock()
-		defer t.oneRun.Unlock()
+		t.oneRun.lock()
+		defer t.oneRun.unlock()
 	}
-	taking.Lock()
+	t.pool.taking.lock()
 	for range share {
-		slots <- struct{}{}
-		defer func() { <-slots }()
+		t.pool.slots <- struct{}{}
+		defer func() { <-t.pool.slots }()
 	}
-	taking.Unlock()
+	t.pool.taking.unlock()
 	r, err := t.newRun(from)
 	if err != nil {
 		return nil, err
@@ -78,7 +113,7 @@ func (t *Test) executeAhead(scenarios []*plan.Scenario) {
 	for _, isLong := range []bool{true, false} {
 		for _, scenario := range scenarios {
 			if scenario.IsLong == isLong {
-				t.executions[scenario] = sync.OnceValue(func() *execution { return t.execute(scenario, t.share) })
+				t.executions[scenario] = once(func() *execution { return t.execute(scenario, t.share) })
 				queue <- t.executions[scenario]
 			}
 		}

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/command"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/fault"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/idle"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/judge"
@@ -163,7 +162,7 @@ func (g *program) awaitRequest(p *Process, o op.Operation) {
 	const moment, longest = 100 * time.Millisecond, 3 * idle.ShortPeriod // the request may need the statement
 	port, began := p.portFor[p.ports[0]], time.Now()
 	defer func() { g.heldAtStart += time.Since(began) }()
-	if g.heldAtStart > longest || !g.sleepUnlocked(p, moment) || !command.IsOpen(port) {
+	if g.heldAtStart > longest || !g.sleepUnlocked(p, moment) || !g.machine.isOpen(port) {
 		return
 	}
 	g.trace.Operation(p.name, o.Text, g.fault.Kind.Remark)

@@ -90,9 +90,11 @@ func (p *Process) link(backend *op.Backend) (_ *link, err error) {
 	if !isStore(l) && !p.is(idle.Starting) {
 		return nil, fmt.Errorf("the address of %s must be asked for in Start", backend.Name)
 	}
-	if l.Link, err = op.Listen(l.server, gate{p, backend.Name}); err != nil {
+	listener, err := r.machine.listen()
+	if err != nil {
 		return nil, err
 	}
+	l.Link = op.NewLink(listener, l.server, gate{p, backend.Name})
 	l.consumer, _ = l.Client.(op.Consumer)
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -11,7 +11,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/command"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/plan"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
@@ -51,7 +50,8 @@ func (s *Spec) Ignores(source, field string) bool { return state.Patterns(s.Igno
 // A Test makes the runs for one Spec. Only one goroutine may use it.
 type Test struct {
 	*Spec
-	builder command.Builder
+	machine machine
+	pool    *pool
 	traffic traffic
 	// secrets holds those of all runs.
 	secrets      secrets
@@ -76,9 +76,12 @@ type Test struct {
 }
 
 // New returns a test that has made no run yet. It must be closed.
-func New(spec *Spec) *Test {
-	t := &Test{Spec: spec, outdated: new(atomic.Pointer[run]), others: map[string][]state.Snapshot{}, isOrdered: map[string]bool{}}
+func New(spec *Spec) *Test { return newTest(spec, new(localMachine), sharedPool) }
+
+func newTest(spec *Spec, m machine, p *pool) *Test {
+	t := &Test{Spec: spec, machine: m, pool: p, outdated: new(atomic.Pointer[run]), others: map[string][]state.Snapshot{}, isOrdered: map[string]bool{}}
 	t.share, t.inboxes = capacity/functionRuns, sync.OnceValue(t.findInboxes)
+	t.oneRun = newChanMutex()
 	return t
 }
 
@@ -156,5 +159,5 @@ func (t *Test) Close() error {
 	for _, r := range t.kept {
 		r.close()
 	}
-	return t.builder.Close()
+	return t.machine.close()
 }
