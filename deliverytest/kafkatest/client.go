@@ -61,7 +61,7 @@ func (c *client) missing(topic string) (string, error) {
 	case len(c.rebalancing) > 0:
 		return "join its group again to read the topic " + topic, nil
 	}
-	c.isFed[topic] = true
+	c.hasTestMessage[topic] = true
 	return "", nil
 }
 
@@ -73,7 +73,7 @@ func (c *client) send(m Message, body string) error {
 	for _, name := range slices.Sorted(maps.Keys(m.Headers)) {
 		record.Headers = append(record.Headers, kgo.RecordHeader{Key: name, Value: []byte(m.Headers[name])})
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), requestTimeout)
 	defer cancel()
 	if err := c.admin.ProduceSync(ctx, record).FirstErr(); err != nil {
 		return fmt.Errorf("producing to %s: %w", m.Topic, err)
@@ -97,7 +97,7 @@ func (c *client) Unacknowledged() (string, error) {
 			hasGroup = hasGroup || s.topic == topic
 		}
 		offset, reads := c.fetched[topic]
-		isAway := !reads && c.isFed[topic]                       // after a restart, it must show that it has nothing to read again
+		isAway := !reads && c.hasTestMessage[topic]              // after a restart, it must show that it has nothing to read again
 		isBehind := reads && !hasGroup && offset < c.ends[topic] // without commits, only its fetches show how far it is
 		if isAway || isBehind {
 			return "read the topic " + topic + " to its end", nil
@@ -115,7 +115,7 @@ func (c *client) Leave() {
 	members := c.members
 	c.members = map[member]bool{}
 	c.mu.Unlock()
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), requestTimeout)
 	defer cancel()
 	for m := range members {
 		request := kmsg.NewPtrLeaveGroupRequest()

@@ -39,9 +39,9 @@ func (c *client) join(x *exchange, request *kmsg.JoinGroupRequest) ([]byte, erro
 	}
 	c.mu.Unlock()
 	if request.MemberID == "" && request.InstanceID == nil {
-		answer, err := c.name(x, request)
-		if answer != nil || err != nil {
-			return answer, err
+		response, err := c.assignMemberID(x, request)
+		if response != nil || err != nil {
+			return response, err
 		}
 	}
 	m := member{group: request.Group, id: request.MemberID}
@@ -54,15 +54,15 @@ func (c *client) join(x *exchange, request *kmsg.JoinGroupRequest) ([]byte, erro
 	return x.forward()
 }
 
-// name gets the ID for a new member, and returns the answer for its client if it cannot go on to join.
+// assignMemberID gets the ID for a new member, and returns the answer for its client if it cannot go on to join.
 //
 // A join waits for the other members, and the process may end meanwhile. Leave must then know the ID, or the group
 // would wait for its timeouts. If two of those end at once, kfake removes a member twice, and refuses all later ones.
 // Before version 4 the ID comes only at the end of the join, so the proxy asks for it in that version.
-func (c *client) name(x *exchange, request *kmsg.JoinGroupRequest) ([]byte, error) {
+func (c *client) assignMemberID(x *exchange, request *kmsg.JoinGroupRequest) ([]byte, error) {
 	const asksForID = 4
 	if request.Version >= asksForID {
-		return edit(x, func(r *kmsg.JoinGroupResponse) {
+		return forwardAndEdit(x, func(r *kmsg.JoinGroupResponse) {
 			c.mu.Lock()
 			defer c.mu.Unlock()
 			c.members[member{group: request.Group, id: r.MemberID}] = true
@@ -74,7 +74,7 @@ func (c *client) name(x *exchange, request *kmsg.JoinGroupRequest) ([]byte, erro
 	}
 	probe := &exchange{ctx: x.ctx, request: &newer, header: slices.Clone(x.header), server: x.server}
 	binary.BigEndian.PutUint16(probe.header[2:], asksForID)
-	_, err := edit(probe, func(r *kmsg.JoinGroupResponse) { request.MemberID = r.MemberID }) // without one, the join gets the same error
+	_, err := forwardAndEdit(probe, func(r *kmsg.JoinGroupResponse) { request.MemberID = r.MemberID }) // without one, the join gets the same error
 	return nil, err
 }
 
@@ -90,7 +90,7 @@ func (c *client) Rebalance() {
 
 // heartbeat is how a member learns of a rebalance. Its next join then causes one in kfake.
 func (c *client) heartbeat(x *exchange, request *kmsg.HeartbeatRequest) ([]byte, error) {
-	return edit(x, func(r *kmsg.HeartbeatResponse) {
+	return forwardAndEdit(x, func(r *kmsg.HeartbeatResponse) {
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		if c.rebalancing[request.Group] && r.ErrorCode == 0 {
@@ -127,7 +127,7 @@ func (c *client) commit(x *exchange, request *kmsg.OffsetCommitRequest) ([]byte,
 			topic := c.nameOf(t.Topic, t.TopicID)
 			switch offsets[topic] = p.Offset; {
 			case p.Offset <= c.commits[subscription{request.Group, topic}]:
-			case c.isFed[topic]:
+			case c.hasTestMessage[topic]:
 				isAck = true
 			default:
 				own = append(own, topic)
@@ -143,7 +143,7 @@ func (c *client) commit(x *exchange, request *kmsg.OffsetCommitRequest) ([]byte,
 			return nil, net.ErrClosed
 		}
 	}
-	return edit(x, func(r *kmsg.OffsetCommitResponse) {
+	return forwardAndEdit(x, func(r *kmsg.OffsetCommitResponse) {
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		for _, t := range r.Topics {

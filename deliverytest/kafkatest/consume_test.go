@@ -57,7 +57,7 @@ func TestCrashWhileJoining(t *testing.T) {
 	}
 }
 
-func TestUnfed(t *testing.T) {
+func TestUnusedSubscriptions(t *testing.T) {
 	c := openServer(t).Connect(nil, nil).(*client)
 	topics := []string{"credits", "credits.retry", "debits"}
 	if err := c.createTopics(topics); err != nil {

@@ -34,7 +34,7 @@ func (s *server) twinOf(topic string) (topicRef, error) {
 	if err := s.createTopics([]string{name}); err != nil {
 		return topicRef{}, err
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), requestTimeout)
 	defer cancel()
 	request := kmsg.NewPtrMetadataRequest()
 	request.Topics = []kmsg.MetadataRequestTopic{{Topic: &name}}

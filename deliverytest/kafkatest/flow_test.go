@@ -17,7 +17,7 @@ import (
 // A stopper is a gate that stops the topic tasks, and keeps the first answer from its client. It counts what is stored.
 type stopper struct {
 	op.Gate
-	answers, stored atomic.Int32
+	responses, stored atomic.Int32
 }
 
 func (*stopper) StopsAt(topic string) bool { return topic == "tasks" }
@@ -27,7 +27,7 @@ func (g *stopper) Before(op.Operation) (op.Verdict, op.After) {
 		if response.Outcome == op.Stored {
 			g.stored.Add(1)
 		}
-		if g.answers.Add(1) == 1 {
+		if g.responses.Add(1) == 1 {
 			return op.Fail
 		}
 		return op.Pass
@@ -36,7 +36,7 @@ func (g *stopper) Before(op.Operation) (op.Verdict, op.After) {
 
 // TestStoppedRecords has an idempotent producer send requests with two topics, and repeat the first.
 func TestStoppedRecords(t *testing.T) {
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), requestTimeout)
 	defer cancel()
 	g := new(stopper)
 	l, err := op.Listen(openServer(t), g)
@@ -58,8 +58,8 @@ func TestStoppedRecords(t *testing.T) {
 			t.Fatal(results.Err())
 		}
 	}
-	if stored, answers := g.stored.Load(), g.answers.Load(); stored != 6 || answers == stored {
-		t.Errorf("%d of %d records are stored, want 6 and some repeats", stored, answers)
+	if stored, responses := g.stored.Load(), g.responses.Load(); stored != 6 || responses == stored {
+		t.Errorf("%d of %d records are stored, want 6 and some repeats", stored, responses)
 	}
 	c := l.Client.(*client)
 	if err := c.send(Message{Topic: "tasks"}, ""); err != nil || fmt.Sprint(c.ends) != "map[events:2 tasks:1]" {

@@ -43,19 +43,19 @@ func (c *client) produce(x *exchange, request *kmsg.ProduceRequest) ([]byte, err
 			break
 		}
 	}
-	var answer []byte
+	var response []byte
 	switch verdict {
 	case op.Pass:
 		if acks == 0 { // the test needs to know when it is stored
 			request.Acks = 1
 		}
-		answer, err = c.store(x, request, publishes)
+		response, err = c.store(x, request, publishes)
 	case op.Cut:
 		err = net.ErrClosed
 	case op.Fail:
-		answer = pretend(x, request, kerr.UnknownServerError.Code) // no client retries this, so it reaches the service
+		response = fakeResponse(x, request, kerr.UnknownServerError.Code) // no client retries this, so it reaches the service
 	case op.Lose, op.Misroute:
-		answer = pretend(x, request, 0)
+		response = fakeResponse(x, request, 0)
 	default:
 		op.RefuseVerdict(c.gate, verdict, asked[len(asked)-1].name)
 		err = net.ErrClosed
@@ -73,7 +73,7 @@ func (c *client) produce(x *exchange, request *kmsg.ProduceRequest) ([]byte, err
 	if err != nil || acks == 0 {
 		return nil, err
 	}
-	return answer, nil
+	return response, nil
 }
 
 // store passes a request to kfake, and returns the answer.
@@ -83,7 +83,7 @@ func (c *client) store(x *exchange, request *kmsg.ProduceRequest, publishes []*p
 		c.gate.Refuse(err.Error())
 		return nil, err
 	}
-	return edit(x, func(r *kmsg.ProduceResponse) {
+	return forwardAndEdit(x, func(r *kmsg.ProduceResponse) {
 		restore(r)
 		c.noteStored(r, publishes)
 	})
@@ -137,8 +137,8 @@ func (c *client) noteStored(response *kmsg.ProduceResponse, publishes []*publish
 	}
 }
 
-// pretend returns an answer with an error code, which may be 0, in place of that of kfake.
-func pretend(x *exchange, request *kmsg.ProduceRequest, code int16) []byte {
+// fakeResponse returns an answer with an error code, which may be 0, in place of that of kfake.
+func fakeResponse(x *exchange, request *kmsg.ProduceRequest, code int16) []byte {
 	response := request.ResponseKind().(*kmsg.ProduceResponse)
 	for _, t := range request.Topics {
 		topic := kmsg.ProduceResponseTopic{Topic: t.Topic, TopicID: t.TopicID}

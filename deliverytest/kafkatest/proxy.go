@@ -28,7 +28,7 @@ type exchange struct {
 }
 
 func (c *client) Serve(ctx context.Context, conn net.Conn) {
-	server, err := c.door.dial()
+	server, err := c.pipeListener.dial()
 	if err != nil {
 		return
 	}
@@ -48,12 +48,12 @@ func (c *client) Serve(ctx context.Context, conn net.Conn) {
 			c.gate.Refuse("a client does not speak Kafka's protocol: " + err.Error())
 			return
 		}
-		answer, err := c.answer(x)
+		response, err := c.respond(x)
 		if err != nil {
 			return
 		}
-		if answer != nil {
-			if _, err := conn.Write(sized(answer)); err != nil {
+		if response != nil {
+			if _, err := conn.Write(withSize(response)); err != nil {
 				return
 			}
 		}
@@ -71,7 +71,7 @@ func readFrame(from io.Reader) ([]byte, error) {
 	return op.AppendRead(nil, from, int(size))
 }
 
-func sized(frame []byte) []byte {
+func withSize(frame []byte) []byte {
 	return append(binary.BigEndian.AppendUint32(nil, uint32(len(frame))), frame...)
 }
 
@@ -116,7 +116,7 @@ func (x *exchange) send() error {
 	if x.request.Key() != kmsg.ApiVersions.Int16() {
 		frame = x.request.AppendTo(frame)
 	}
-	_, err := x.server.Write(sized(frame))
+	_, err := x.server.Write(withSize(frame))
 	return err
 }
 
@@ -138,9 +138,9 @@ func (x *exchange) responseHeader() []byte {
 	return header
 }
 
-// edit returns the answer of kfake, after f has seen and perhaps changed it. It waits for that
+// forwardAndEdit returns the answer of kfake, after f has seen and perhaps changed it. It waits for that
 // even if the process ends, since f may record something that has happened.
-func edit[R kmsg.Response](x *exchange, f func(R)) ([]byte, error) {
+func forwardAndEdit[R kmsg.Response](x *exchange, f func(R)) ([]byte, error) {
 	if err := x.send(); err != nil {
 		return nil, err
 	}
@@ -156,8 +156,8 @@ func edit[R kmsg.Response](x *exchange, f func(R)) ([]byte, error) {
 	return response.AppendTo(header), nil
 }
 
-// answer returns the frame for the client, or nil if it expects none.
-func (c *client) answer(x *exchange) ([]byte, error) {
+// respond returns the frame for the client, or nil if it expects none.
+func (c *client) respond(x *exchange) ([]byte, error) {
 	host, port := c.addr.IP.String(), int32(c.addr.Port)
 	switch request := x.request.(type) {
 	case *kmsg.ProduceRequest:
@@ -170,14 +170,14 @@ func (c *client) answer(x *exchange) ([]byte, error) {
 	case *kmsg.MetadataRequest:
 		return c.metadata(x, request)
 	case *kmsg.FindCoordinatorRequest:
-		return edit(x, func(r *kmsg.FindCoordinatorResponse) {
+		return forwardAndEdit(x, func(r *kmsg.FindCoordinatorResponse) {
 			r.Host, r.Port = host, port
 			for i := range r.Coordinators {
 				r.Coordinators[i].Host, r.Coordinators[i].Port = host, port
 			}
 		})
 	case *kmsg.DescribeClusterRequest:
-		return edit(x, func(r *kmsg.DescribeClusterResponse) {
+		return forwardAndEdit(x, func(r *kmsg.DescribeClusterResponse) {
 			for i := range r.Brokers {
 				r.Brokers[i].Host, r.Brokers[i].Port = host, port
 			}
@@ -192,7 +192,7 @@ func (c *client) answer(x *exchange) ([]byte, error) {
 	case *kmsg.HeartbeatRequest:
 		return c.heartbeat(x, request)
 	case *kmsg.OffsetFetchRequest:
-		return edit(x, func(r *kmsg.OffsetFetchResponse) { startAtFirst(r) })
+		return forwardAndEdit(x, func(r *kmsg.OffsetFetchResponse) { startAtFirst(r) })
 	case *kmsg.SASLHandshakeRequest:
 		return c.refuse("SASL")
 	case *kmsg.ConsumerGroupHeartbeatRequest, *kmsg.ShareGroupHeartbeatRequest:
@@ -219,7 +219,7 @@ func (c *client) metadata(x *exchange, request *kmsg.MetadataRequest) ([]byte, e
 		}
 	}
 	c.createTopics(names) // the answer tells the client what is missing
-	return edit(x, func(r *kmsg.MetadataResponse) {
+	return forwardAndEdit(x, func(r *kmsg.MetadataResponse) {
 		for i := range r.Brokers {
 			r.Brokers[i].Host, r.Brokers[i].Port = c.addr.IP.String(), int32(c.addr.Port)
 		}

@@ -108,8 +108,8 @@ func FuzzFraming(f *testing.F) {
 		if err != nil {
 			return
 		}
-		if !bytes.HasPrefix(input, sized(frame)) {
-			t.Fatalf("the frame is forwarded as %q", sized(frame))
+		if !bytes.HasPrefix(input, withSize(frame)) {
+			t.Fatalf("the frame is forwarded as %q", withSize(frame))
 		}
 		var x, headerOnly exchange
 		if x.decodeHeader(frame) != nil {

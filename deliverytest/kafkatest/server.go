@@ -17,19 +17,19 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
-// patience limits each request of the test itself.
-const patience = time.Minute
+// requestTimeout limits each request of the test itself.
+const requestTimeout = time.Minute
 
 // A server is the cluster of one run. It has no port, and is reached through pipes.
 type server struct {
-	cluster *kfake.Cluster
-	door    *door
-	admin   *kgo.Client
+	cluster      *kfake.Cluster
+	pipeListener *pipeListener
+	admin        *kgo.Client
 
 	mu sync.Mutex
 	// ends holds the offset after the last record of each topic. isFed holds the topics that the test has sent to.
-	ends  map[string]int64
-	isFed map[string]bool
+	ends           map[string]int64
+	hasTestMessage map[string]bool
 	// isStored holds the positions of the records that processes have produced.
 	isStored map[position]bool
 	// commits has an entry for each topic that a group has asked for.
@@ -49,19 +49,19 @@ type position struct {
 
 func open() (op.Server, error) {
 	s := &server{
-		door: &door{conns: make(chan net.Conn), closed: make(chan struct{})},
-		ends: map[string]int64{}, isFed: map[string]bool{}, isStored: map[position]bool{},
+		pipeListener: &pipeListener{conns: make(chan net.Conn), closed: make(chan struct{})},
+		ends:         map[string]int64{}, hasTestMessage: map[string]bool{}, isStored: map[position]bool{},
 		commits: map[subscription]int64{}, topics: map[[16]byte]string{}, isCreated: map[string]bool{},
 	}
 	var err error
 	s.cluster, err = kfake.NewCluster(kfake.NumBrokers(1), kfake.DefaultNumPartitions(1), kfake.GroupMinSessionTimeout(time.Millisecond),
-		kfake.ListenFn(func(string, string) (net.Listener, error) { return s.door, nil }))
+		kfake.ListenFn(func(string, string) (net.Listener, error) { return s.pipeListener, nil }))
 	if err != nil {
 		return nil, fmt.Errorf("starting kfake: %w", err)
 	}
-	s.admin, err = kgo.NewClient(kgo.SeedBrokers(s.door.Addr().String()), kgo.DisableClientMetrics(), kgo.DisableIdempotentWrite(),
-		kgo.MetadataMinAge(10*time.Millisecond), kgo.ProducerLinger(0), kgo.ProduceRequestTimeout(patience),
-		kgo.Dialer(func(context.Context, string, string) (net.Conn, error) { return s.door.dial() }))
+	s.admin, err = kgo.NewClient(kgo.SeedBrokers(s.pipeListener.Addr().String()), kgo.DisableClientMetrics(), kgo.DisableIdempotentWrite(),
+		kgo.MetadataMinAge(10*time.Millisecond), kgo.ProducerLinger(0), kgo.ProduceRequestTimeout(requestTimeout),
+		kgo.Dialer(func(context.Context, string, string) (net.Conn, error) { return s.pipeListener.dial() }))
 	if err != nil {
 		s.cluster.Close()
 		return nil, err
@@ -92,7 +92,7 @@ func (s *server) createTopics(names []string) error {
 	if request.Topics == nil {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), requestTimeout)
 	defer cancel()
 	response, err := request.RequestWith(ctx, s.admin)
 	if err != nil {
@@ -117,14 +117,14 @@ func (s *server) nameOf(name string, id [16]byte) string {
 	return name
 }
 
-// A door is a listener whose connections are pipes.
-type door struct {
+// A pipeListener is a listener whose connections are pipes.
+type pipeListener struct {
 	conns  chan net.Conn
 	closed chan struct{}
 	once   sync.Once
 }
 
-func (d *door) dial() (net.Conn, error) {
+func (d *pipeListener) dial() (net.Conn, error) {
 	near, far := net.Pipe()
 	select {
 	case d.conns <- far:
@@ -134,7 +134,7 @@ func (d *door) dial() (net.Conn, error) {
 	}
 }
 
-func (d *door) Accept() (net.Conn, error) {
+func (d *pipeListener) Accept() (net.Conn, error) {
 	select {
 	case conn := <-d.conns:
 		return conn, nil
@@ -143,10 +143,10 @@ func (d *door) Accept() (net.Conn, error) {
 	}
 }
 
-func (d *door) Close() error {
+func (d *pipeListener) Close() error {
 	d.once.Do(func() { close(d.closed) })
 	return nil
 }
 
 // Addr is never dialed: the proxies replace it by their own.
-func (d *door) Addr() net.Addr { return &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1), Port: 1} }
+func (d *pipeListener) Addr() net.Addr { return &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1), Port: 1} }

@@ -37,7 +37,7 @@ func (c *client) compareBucket(bucket string) {
 
 // readBucket returns the value of each key.
 func (s *server) readBucket(name string) (map[string]any, error) {
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), requestTimeout)
 	defer cancel()
 	stream, err := s.js.Stream(ctx, "KV_"+name)
 	if errors.Is(err, jetstream.ErrStreamNotFound) {
@@ -93,12 +93,12 @@ func (x *connection) connectToBuckets() (disconnect func(), err error) {
 	go func() {
 		defer close(ended)
 		for from := bufio.NewReader(x.toBuckets); ; {
-			switch o, err := readOperation(from); {
+			switch pkt, err := readPacket(from); {
 			case err != nil:
 				return
-			case o.verb == "MSG":
-				x.conn.Write(x.deliver(o).raw)
-			case o.verb == "PING":
+			case pkt.verb == "MSG":
+				x.conn.Write(x.deliver(pkt).raw)
+			case pkt.verb == "PING":
 				go io.WriteString(x.toBuckets, "PONG\r\n")
 			}
 		}
@@ -107,8 +107,8 @@ func (x *connection) connectToBuckets() (disconnect func(), err error) {
 }
 
 // mirror passes on to that connection what prepares for answers.
-func (x *connection) mirror(o operation) {
-	if x.toBuckets != nil && (o.verb == "CONNECT" || o.verb == "UNSUB" || o.verb == "SUB" && len(o.args) > 0 && isForAnswers(o.args[0])) {
-		x.toBuckets.Write(o.raw) // the next request fails if this does
+func (x *connection) mirror(pkt packet) {
+	if x.toBuckets != nil && (pkt.verb == "CONNECT" || pkt.verb == "UNSUB" || pkt.verb == "SUB" && len(pkt.args) > 0 && isInboxFilter(pkt.args[0])) {
+		x.toBuckets.Write(pkt.raw) // the next request fails if this does
 	}
 }

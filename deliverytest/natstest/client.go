@@ -57,7 +57,7 @@ type subscription struct {
 func (c *client) IsSubscribed() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	isOwn := func(filter string) bool { return !isForAnswers(filter) }
+	isOwn := func(filter string) bool { return !isInboxFilter(filter) }
 	return len(c.consumers()) > 0 || slices.ContainsFunc(slices.Collect(maps.Values(c.subscriptions)), isOwn)
 }
 
@@ -163,9 +163,9 @@ func (c *client) send(m Message, body string) (missing string, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if !hasLeft { // a new consumer may never get it
-		c.fed[m.Subject] = stored.Sequence
+		c.testSequences[m.Subject] = stored.Sequence
 	} else {
-		c.fed[m.Subject] += 0
+		c.testSequences[m.Subject] += 0
 	}
 	return "", nil
 }
@@ -175,14 +175,14 @@ func (c *client) sendDirectly(m *nats.Msg) (missing string, err error) {
 	c.mu.Lock()
 	listens := c.listensTo(m.Subject)
 	if listens {
-		c.fed[m.Subject] = 0
+		c.testSequences[m.Subject] = 0
 		c.undelivered++
 	}
 	c.mu.Unlock()
 	if !listens {
 		return "subscribe to " + m.Subject, nil
 	}
-	return "", errors.Join(c.admin.PublishMsg(m), c.admin.FlushTimeout(patience))
+	return "", errors.Join(c.admin.PublishMsg(m), c.admin.FlushTimeout(requestTimeout))
 }
 
 func (c *client) Unacknowledged() (string, error) {
@@ -192,10 +192,10 @@ func (c *client) Unacknowledged() (string, error) {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for _, subject := range slices.Sorted(maps.Keys(c.fed)) {
+	for _, subject := range slices.Sorted(maps.Keys(c.testSequences)) {
 		takes := func(r reader) bool { return r.takes(subject) }
 		// The number of pending messages lags behind the answer to a publish.
-		isBehind := func(r reader) bool { return r.takes(subject) && r.Delivered.Stream < c.fed[subject] }
+		isBehind := func(r reader) bool { return r.takes(subject) && r.Delivered.Stream < c.testSequences[subject] }
 		switch {
 		case !slices.ContainsFunc(readers, takes) && !c.listensTo(subject):
 			return "subscribe to " + subject, nil
@@ -245,14 +245,14 @@ func (c *client) Restart(own int) (lost string, err error) {
 	defer c.mu.Unlock()
 	c.cut = c.connections
 	if lost != "" {
-		clear(c.fed) // their sequence numbers begin anew
+		clear(c.testSequences) // their sequence numbers begin anew
 	}
 	return lost, err
 }
 
 // limitOf returns the number of deliveries after which the server drops the message with the given subject for its acknowledgement, or 0.
 func (c *client) limitOf(subject string) int {
-	if _, r := parseReceipt(subject); r != nil {
+	if _, r := parseAckSubject(subject); r != nil {
 		if info, _ := c.describe(consumer{r[streamWord], r[consumerWord]}); info != nil { // Unsettled reports any error
 			return max(0, info.Config.MaxDeliver)
 		}

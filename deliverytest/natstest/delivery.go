@@ -18,24 +18,24 @@ import (
 const hiddenID = "Test-Msg-Id"
 
 // renameHeader changes a header of o in place.
-func (o operation) renameHeader(from, to string) {
-	copy(o.header, bytes.Replace(o.header, []byte("\n"+from+":"), []byte("\n"+to+":"), 1))
+func (pkt packet) renameHeader(from, to string) {
+	copy(pkt.header, bytes.Replace(pkt.header, []byte("\n"+from+":"), []byte("\n"+to+":"), 1))
 }
 
 // withSubject returns o with another subject in place of one on its line.
-func (o operation) withSubject(from, to string) operation {
-	o.raw = bytes.Replace(o.raw, []byte(from), []byte(to), 1)
-	return o
+func (pkt packet) withSubject(from, to string) packet {
+	pkt.raw = bytes.Replace(pkt.raw, []byte(from), []byte(to), 1)
+	return pkt
 }
 
-// A receipt is the subject for an acknowledgement, as its words.
-type receipt []string
+// A ackSubject is the subject for an acknowledgement, as its words.
+type ackSubject []string
 
 // These are its words from that of the stream.
 const streamWord, consumerWord, countWord, sequenceWord = 0, 1, 2, 3
 
-// parseReceipt returns nil if the subject has an unknown form. The newer one has a domain and an account before the stream.
-func parseReceipt(subject string) (prefix string, r receipt) {
+// parseAckSubject returns nil if the subject has an unknown form. The newer one has a domain and an account before the stream.
+func parseAckSubject(subject string) (prefix string, r ackSubject) {
 	words, start := strings.Split(subject, "."), 2
 	if len(words) >= 11 {
 		start = 4
@@ -45,7 +45,7 @@ func parseReceipt(subject string) (prefix string, r receipt) {
 	return strings.Join(words[:start], ".") + ".", words[start:]
 }
 
-func (r receipt) number(word int) uint64 {
+func (r ackSubject) number(word int) uint64 {
 	n, _ := strconv.ParseUint(r[word], 10, 64)
 	return n
 }
@@ -65,18 +65,18 @@ type identity struct {
 	content content
 }
 
-// shownReceipt returns the subject that the client gets for the acknowledgement of o. A duplicate has the sequence number
+// shownAckSubject returns the subject that the client gets for the acknowledgement of o. A duplicate has the sequence number
 // of its first delivery, and different messages have different ones. The revisions of a bucket stay as they are.
-func (c *client) shownReceipt(o operation, subject string) string {
-	prefix, r := parseReceipt(subject)
-	if r == nil || strings.HasPrefix(o.args[0], "$") {
+func (c *client) shownAckSubject(pkt packet, subject string) string {
+	prefix, r := parseAckSubject(subject)
+	if r == nil || strings.HasPrefix(pkt.args[0], "$") {
 		return subject
 	}
 	at := position{r[streamWord], r.number(sequenceWord)}
 	who := identity{position: at, server: c.server}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if sent := (content{o.args[0], o.headers().Get(jetstream.MsgIDHeader), string(o.body)}); c.sent[sent] {
+	if sent := (content{pkt.args[0], pkt.headers().Get(jetstream.MsgIDHeader), string(pkt.body)}); c.sent[sent] {
 		who = identity{position: position{stream: at.stream}, content: sent}
 	}
 	number := c.cluster.number(who, at)
@@ -85,7 +85,7 @@ func (c *client) shownReceipt(o operation, subject string) string {
 	}
 	r[sequenceWord] = strconv.FormatUint(number, 10)
 	shown := prefix + strings.Join(r, ".")
-	c.receipts[shown] = subject
+	c.realAckSubjects[shown] = subject
 	return shown
 }
 
@@ -127,7 +127,7 @@ func (s *server) skip(wait time.Duration) {
 
 // ackWait returns how long the server would wait for an acknowledgement with the given subject.
 func (s *server) ackWait(subject string) time.Duration {
-	_, r := parseReceipt(subject)
+	_, r := parseAckSubject(subject)
 	if r == nil {
 		return 0
 	}

@@ -23,12 +23,12 @@ type flow struct {
 	stopped map[string]uint64
 	// firsts holds the message that has taken each ID. A stream drops a later one, whatever its subject.
 	firsts map[streamID]first
-	// heard holds the subjects that a process has published to while it had a subscription for them.
-	heard map[string]bool
+	// isSelfSubscribed holds the subjects that a process has published to while it had a subscription for them.
+	isSelfSubscribed map[string]bool
 }
 
 func newFlow() flow {
-	return flow{stopped: map[string]uint64{}, firsts: map[streamID]first{}, heard: map[string]bool{}}
+	return flow{stopped: map[string]uint64{}, firsts: map[streamID]first{}, isSelfSubscribed: map[string]bool{}}
 }
 
 // A first is the first message with an ID.
@@ -39,39 +39,39 @@ type first struct {
 }
 
 // checkStoppable ends the run if only the stream could tell whether it takes o, which is to be stopped.
-func (x *connection) checkStoppable(o operation) error {
-	for name := range o.headers() {
+func (x *connection) checkStoppable(pkt packet) error {
+	for name := range pkt.headers() {
 		if strings.HasPrefix(name, "Nats-Expected-Last-") {
-			x.gate.Refuse("StopAt cannot stop the publish to " + o.args[0] + ", since its header " + name + " depends on what the stream holds")
+			x.gate.Refuse("StopAt cannot stop the publish to " + pkt.args[0] + ", since its header " + name + " depends on what the stream holds")
 			return errors.ErrUnsupported
 		}
 	}
 	return nil
 }
 
-// refuses reports whether a stream refuses o, whatever it holds.
-func refuses(stream *natsd.StreamDetail, o operation) bool {
-	expected, limit := o.headers().Get(jetstream.ExpectedStreamHeader), int(stream.Config.MaxMsgSize)
-	return expected != "" && expected != stream.Name || limit > 0 && len(o.header)+len(o.body) > limit
+// rejects reports whether a stream refuses o, whatever it holds.
+func rejects(stream *natsd.StreamDetail, pkt packet) bool {
+	expected, limit := pkt.headers().Get(jetstream.ExpectedStreamHeader), int(stream.Config.MaxMsgSize)
+	return expected != "" && expected != stream.Name || limit > 0 && len(pkt.header)+len(pkt.body) > limit
 }
 
 // pass carries out a publish that meets no fault. stream is nil if none stores it, and it then has no subject for an answer.
-func (x *connection) pass(o operation, stream *natsd.StreamDetail, isStopped bool) error {
+func (x *connection) pass(pkt packet, stream *natsd.StreamDetail, isStopped bool) error {
 	switch {
 	case stream == nil && isStopped:
 		return nil
-	case stream == nil, refuses(stream, o):
-		return x.forward(o)
+	case stream == nil, rejects(stream, pkt):
+		return x.forward(pkt)
 	}
-	ack, isForStream := x.admit(stream, o.headers().Get(jetstream.MsgIDHeader), isStopped)
+	ack, isForStream := x.admit(stream, pkt.headers().Get(jetstream.MsgIDHeader), isStopped)
 	switch {
 	case isForStream:
-		return x.forward(o)
-	case len(o.args) == 1: // it wants no answer
+		return x.forward(pkt)
+	case len(pkt.args) == 1: // it wants no answer
 		return nil
 	}
-	answer, err := json.Marshal(ack)
-	return errors.Join(err, x.admin.Publish(o.args[1], answer))
+	response, err := json.Marshal(ack)
+	return errors.Join(err, x.admin.Publish(pkt.args[1], response))
 }
 
 // admit records a message with an ID, which may be empty. It returns the answer, unless the stream is to give that.
@@ -99,12 +99,12 @@ var _ op.SelfConsumer = (*client)(nil)
 func (c *client) OwnTopics() []string {
 	streams, _ := c.streams() // the run has its error already
 	c.mu.Lock()
-	subjects, heard := slices.Collect(maps.Keys(c.published)), maps.Clone(c.heard)
+	subjects, isSelfSubscribed := slices.Collect(maps.Keys(c.published)), maps.Clone(c.isSelfSubscribed)
 	c.mu.Unlock()
 	return slices.DeleteFunc(subjects, func(subject string) bool {
 		isRead := func(s natsd.StreamDetail) bool {
 			return matches(subject, s.Config.Subjects...) && c.hasConsumer(&s, subject)
 		}
-		return bucketOf(subject) != "" || !heard[subject] && !slices.ContainsFunc(streams, isRead)
+		return bucketOf(subject) != "" || !isSelfSubscribed[subject] && !slices.ContainsFunc(streams, isRead)
 	})
 }

@@ -32,9 +32,9 @@ func TestStoppedPublishes(t *testing.T) {
 	defer s.Close()
 	l := must(op.Listen(s, g))
 	defer l.Close()
-	conn := must(nats.Connect(l.Addr(), nats.Timeout(patience), nats.NoReconnect()))
+	conn := must(nats.Connect(l.Addr(), nats.Timeout(requestTimeout), nats.NoReconnect()))
 	defer conn.Close()
-	js := must(conn.JetStream(nats.MaxWait(patience)))
+	js := must(conn.JetStream(nats.MaxWait(requestTimeout)))
 	must(js.AddStream(&nats.StreamConfig{Name: "S", Subjects: []string{"s.>"}, MaxMsgSize: 100}))
 	for _, c := range []struct {
 		name, subject, body string

@@ -35,8 +35,8 @@ type connection struct {
 	awaited map[string]pendingPublish
 }
 
-// An operation is a line of the protocol, with the message that follows some.
-type operation struct {
+// An packet is a line of the protocol, with the message that follows some.
+type packet struct {
 	raw []byte
 	// verb is that of the line, but PUB for HPUB and MSG for HMSG. args lacks the sizes.
 	verb         string
@@ -44,44 +44,44 @@ type operation struct {
 	header, body []byte
 }
 
-// readOperation reads the next protocol line, and the payload that the line announces. After an
+// readPacket reads the next protocol line, and the payload that the line announces. After an
 // error it returns the zero operation.
-func readOperation(from *bufio.Reader) (operation, error) {
+func readPacket(from *bufio.Reader) (packet, error) {
 	line, err := from.ReadBytes('\n')
 	if err != nil {
-		return operation{}, err
+		return packet{}, err
 	}
 	// A subject may contain other white space, such as U+00A0.
 	words := strings.FieldsFunc(string(line), func(r rune) bool { return strings.ContainsRune(" \t\r\n", r) })
 	if len(words) == 0 {
-		return operation{raw: line}, nil
+		return packet{raw: line}, nil
 	}
-	o := operation{raw: line, verb: strings.ToUpper(words[0]), args: words[1:]}
-	sizes := map[string]int{"PUB": 1, "MSG": 1, "HPUB": 2, "HMSG": 2}[o.verb]
+	pkt := packet{raw: line, verb: strings.ToUpper(words[0]), args: words[1:]}
+	sizes := map[string]int{"PUB": 1, "MSG": 1, "HPUB": 2, "HMSG": 2}[pkt.verb]
 	if sizes == 0 {
-		return o, nil
+		return pkt, nil
 	}
-	if len(o.args) <= sizes {
-		return operation{}, errors.New("a message has no size")
+	if len(pkt.args) <= sizes {
+		return packet{}, errors.New("a message has no size")
 	}
-	size, err := strconv.Atoi(o.args[len(o.args)-1])
+	size, err := strconv.Atoi(pkt.args[len(pkt.args)-1])
 	headerSize := 0
 	if sizes == 2 && err == nil {
-		headerSize, err = strconv.Atoi(o.args[len(o.args)-2])
+		headerSize, err = strconv.Atoi(pkt.args[len(pkt.args)-2])
 	}
 	if err != nil || headerSize < 0 || size < headerSize || size > 1<<28 {
-		return operation{}, errors.New("a message has an invalid size")
+		return packet{}, errors.New("a message has an invalid size")
 	}
-	o.raw, err = op.AppendRead(line, from, size+len("\r\n"))
+	pkt.raw, err = op.AppendRead(line, from, size+len("\r\n"))
 	if err != nil {
-		return operation{}, err
+		return packet{}, err
 	}
-	payload := o.raw[len(line):]
-	o.verb = strings.TrimPrefix(o.verb, "H")
-	o.args = o.args[:len(o.args)-sizes]
-	o.header = payload[:headerSize]
-	o.body = payload[headerSize:size]
-	return o, nil
+	payload := pkt.raw[len(line):]
+	pkt.verb = strings.TrimPrefix(pkt.verb, "H")
+	pkt.args = pkt.args[:len(pkt.args)-sizes]
+	pkt.header = payload[:headerSize]
+	pkt.body = payload[headerSize:size]
+	return pkt, nil
 }
 
 func (c *client) Serve(_ context.Context, conn net.Conn) {
@@ -103,7 +103,7 @@ func (c *client) Serve(_ context.Context, conn net.Conn) {
 	go func() {
 		defer close(ended)
 		defer conn.Close()
-		x.carryAnswers()
+		x.carryResponses()
 	}()
 	x.carryRequests()
 	// A stream may still store what it has been sent.
@@ -142,33 +142,33 @@ const (
 
 func (x *connection) carryRequests() {
 	for from := bufio.NewReader(x.conn); ; {
-		o, err := readOperation(from)
-		if x.mirror(o); o.verb == "PUB" && len(o.args) > 1 {
-			x.noteInbox(o.args[1])
+		pkt, err := readPacket(from)
+		if x.mirror(pkt); pkt.verb == "PUB" && len(pkt.args) > 1 {
+			x.noteInbox(pkt.args[1])
 		}
-		x.follow(o)
+		x.follow(pkt)
 		switch {
 		case err != nil:
 			return
-		case o.verb == "SUB" && len(o.args) > 1, o.verb == "UNSUB" && len(o.args) == 1:
-			err = x.subscribe(o)
-		case o.verb != "PUB", x.isInbox(o.args[0]):
-			err = x.forward(o)
-		case strings.HasPrefix(o.args[0], ackPrefix):
-			err = x.acknowledge(o)
-		case strings.HasPrefix(o.args[0], "$") && bucketOf(o.args[0]) == "":
-			if names, isPull := strings.CutPrefix(o.args[0], pullPrefix); isPull {
+		case pkt.verb == "SUB" && len(pkt.args) > 1, pkt.verb == "UNSUB" && len(pkt.args) == 1:
+			err = x.subscribe(pkt)
+		case pkt.verb != "PUB", x.isInbox(pkt.args[0]):
+			err = x.forward(pkt)
+		case strings.HasPrefix(pkt.args[0], ackPrefix):
+			err = x.acknowledge(pkt)
+		case strings.HasPrefix(pkt.args[0], "$") && bucketOf(pkt.args[0]) == "":
+			if names, isPull := strings.CutPrefix(pkt.args[0], pullPrefix); isPull {
 				stream, name, _ := strings.Cut(names, ".")
 				x.mu.Lock()
 				x.pulls[consumer{stream, name}] = true
 				x.mu.Unlock()
-			} else if strings.HasPrefix(o.args[0], "$JS.API.") {
-				s, _ := x.serverFor(o.args[0])
-				s.lowerReplicas(o)
+			} else if strings.HasPrefix(pkt.args[0], "$JS.API.") {
+				s, _ := x.serverFor(pkt.args[0])
+				s.lowerReplicas(pkt)
 			}
-			err = x.forward(o)
+			err = x.forward(pkt)
 		default:
-			err = x.publish(o)
+			err = x.publish(pkt)
 		}
 		if err != nil {
 			return
@@ -178,35 +178,35 @@ func (x *connection) carryRequests() {
 
 // follow records who creates a stream, and when a client is back after a restart.
 // One that connects again sends its subscriptions between two pings. A new one goes on to make requests.
-func (x *connection) follow(o operation) {
+func (x *connection) follow(pkt packet) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	if o.verb == "PING" {
+	if pkt.verb == "PING" {
 		x.pings++
 	}
-	if x.number > x.cut && (x.pings > 1 || o.verb == "PUB") {
+	if x.number > x.cut && (x.pings > 1 || pkt.verb == "PUB") {
 		x.cut = 0
 	}
-	if o.verb != "PUB" {
+	if pkt.verb != "PUB" {
 		return
 	}
-	if name, ok := strings.CutPrefix(o.args[0], "$JS.API.STREAM.CREATE."); ok && x.creators[name] == 0 {
+	if name, ok := strings.CutPrefix(pkt.args[0], "$JS.API.STREAM.CREATE."); ok && x.creators[name] == 0 {
 		x.creators[name] = x.number
 	}
 }
 
-func (x *connection) forward(o operation) error {
+func (x *connection) forward(pkt packet) error {
 	to := x.upstream
-	if o.verb == "PUB" {
-		_, to = x.serverFor(o.args[0])
+	if pkt.verb == "PUB" {
+		_, to = x.serverFor(pkt.args[0])
 	}
-	_, err := to.Write(o.raw)
+	_, err := to.Write(pkt.raw)
 	return err
 }
 
-func (x *connection) subscribe(o operation) error {
+func (x *connection) subscribe(pkt packet) error {
 	// The server reads a pipe only when it is done with what came before, so the subscription then exists.
-	if _, err := x.upstream.Write(o.raw); err != nil {
+	if _, err := x.upstream.Write(pkt.raw); err != nil {
 		return err
 	}
 	if _, err := io.WriteString(x.upstream, "PONG\r\n"); err != nil {
@@ -214,35 +214,35 @@ func (x *connection) subscribe(o operation) error {
 	}
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	if s := (subscription{x, o.args[len(o.args)-1]}); o.verb == "SUB" {
-		x.subscriptions[s] = o.args[0]
+	if s := (subscription{x, pkt.args[len(pkt.args)-1]}); pkt.verb == "SUB" {
+		x.subscriptions[s] = pkt.args[0]
 	} else {
 		delete(x.subscriptions, s)
 	}
 	return nil
 }
 
-func (x *connection) acknowledge(o operation) error {
+func (x *connection) acknowledge(pkt packet) error {
 	x.mu.Lock()
-	if real := x.receipts[o.args[0]]; real != "" {
-		o = o.withSubject(o.args[0], real)
-		o.args[0] = real
+	if real := x.realAckSubjects[pkt.args[0]]; real != "" {
+		pkt = pkt.withSubject(pkt.args[0], real)
+		pkt.args[0] = real
 	}
 	x.mu.Unlock()
-	switch word, rest, _ := strings.Cut(string(o.body), " "); word {
+	switch word, rest, _ := strings.Cut(string(pkt.body), " "); word {
 	case "+WPI": // it is still at work
-		return x.forward(o)
+		return x.forward(pkt)
 	case "-NAK":
 		x.gate.Note("asks for the message again")
 		const delay = 200 * time.Millisecond // replaces the delay that the consumer asks for
-		requeue := op.Requeue{Limit: x.limitOf(o.args[0]), IsDelayed: rest != ""}
+		requeue := op.Requeue{Limit: x.limitOf(pkt.args[0]), IsDelayed: rest != ""}
 		if requeue.IsDelayed {
 			var asked natsd.ConsumerNakOptions
 			json.Unmarshal([]byte(rest), &asked) // any other form counts as no wait
 			x.skip(asked.Delay)
 			requeue.Skipped = asked.Delay - delay
 			body := fmt.Sprintf(`-NAK {"delay":%d}`, delay)
-			o.raw = fmt.Appendf(nil, "PUB %s %d\r\n%s\r\n", strings.Join(o.args, " "), len(body), body)
+			pkt.raw = fmt.Appendf(nil, "PUB %s %d\r\n%s\r\n", strings.Join(pkt.args, " "), len(body), body)
 		}
 		x.gate.Requeued(requeue)
 	case "+TERM":
@@ -255,50 +255,50 @@ func (x *connection) acknowledge(o operation) error {
 		}
 	}
 	x.mu.Lock()
-	delete(x.held, o.args[0])
+	delete(x.held, pkt.args[0])
 	x.mu.Unlock()
-	return x.forward(o)
+	return x.forward(pkt)
 }
 
-// carryAnswers reads until the server closes the connection, even if the client has gone.
-func (x *connection) carryAnswers() {
+// carryResponses reads until the server closes the connection, even if the client has gone.
+func (x *connection) carryResponses() {
 	for from := bufio.NewReader(x.upstream); ; {
-		o, err := readOperation(from)
+		pkt, err := readPacket(from)
 		if err != nil {
 			return
 		}
-		if o.verb == "MSG" {
-			o = x.deliver(o)
+		if pkt.verb == "MSG" {
+			pkt = x.deliver(pkt)
 		}
-		x.conn.Write(o.raw)
+		x.conn.Write(pkt.raw)
 	}
 }
 
-// lateness is that of a late answer. A lost connection would not end the wait of a client either: only its timeout
+// responseDelay is that of a late answer. A lost connection would not end the wait of a client either: only its timeout
 // does, which is 5 s by default. One that waits for longer gets its answer, and has no reason to publish again.
-const lateness = 8 * time.Second
+const responseDelay = 8 * time.Second
 
 // deliver returns what the client gets for a message of the server.
-func (x *connection) deliver(o operation) operation {
-	o.renameHeader(hiddenID, jetstream.MsgIDHeader)
+func (x *connection) deliver(pkt packet) packet {
+	pkt.renameHeader(hiddenID, jetstream.MsgIDHeader)
 	x.awaitedMu.Lock()
-	p, isAwaited := x.awaited[o.args[0]]
-	delete(x.awaited, o.args[0])
+	p, isAwaited := x.awaited[pkt.args[0]]
+	delete(x.awaited, pkt.args[0])
 	x.awaitedMu.Unlock()
 	if !isAwaited {
-		x.noteMessage(o)
-	} else if !x.finishPublish(p, o) {
-		return operation{}
+		x.noteMessage(pkt)
+	} else if !x.finishPublish(p, pkt) {
+		return packet{}
 	}
-	if reply := o.args[len(o.args)-1]; strings.HasPrefix(reply, ackPrefix) {
-		return o.withSubject(reply, x.shownReceipt(o, reply))
+	if reply := pkt.args[len(pkt.args)-1]; strings.HasPrefix(reply, ackPrefix) {
+		return pkt.withSubject(reply, x.shownAckSubject(pkt, reply))
 	}
-	return o
+	return pkt
 }
 
 // noteMessage records a message from the server that is not the response to a publish.
-func (x *connection) noteMessage(o operation) {
-	subject, reply := o.args[0], strings.Join(o.args[min(2, len(o.args)):], "")
+func (x *connection) noteMessage(pkt packet) {
+	subject, reply := pkt.args[0], strings.Join(pkt.args[min(2, len(pkt.args)):], "")
 	switch {
 	case strings.HasPrefix(reply, ackPrefix):
 		x.gate.Note("is delivered a message to " + subject)
@@ -312,7 +312,7 @@ func (x *connection) noteMessage(o operation) {
 		x.mu.Unlock()
 	default: // it may describe a consumer
 		var info natsd.ConsumerInfo
-		if json.Unmarshal(o.body, &info) == nil && info.Stream != "" && info.Config != nil && info.Config.DeliverSubject != "" {
+		if json.Unmarshal(pkt.body, &info) == nil && info.Stream != "" && info.Config != nil && info.Config.DeliverSubject != "" {
 			x.noteInbox(info.Config.DeliverSubject)
 			x.mu.Lock()
 			x.pushes[consumer{info.Stream, info.Name}] = info.Config.DeliverSubject

@@ -23,7 +23,7 @@ import (
 
 func TestProxy(t *testing.T) {
 	confirmed := func(conn *nats.Conn) error {
-		js, err := jetstream.New(conn, jetstream.WithDefaultTimeout(lateness/2))
+		js, err := jetstream.New(conn, jetstream.WithDefaultTimeout(responseDelay/2))
 		if err == nil {
 			_, err = js.Publish(context.Background(), "t", nil)
 		}
@@ -47,7 +47,7 @@ func TestProxy(t *testing.T) {
 				if _, err := c.(*client).js.CreateStream(context.Background(), config); err != nil {
 					return err
 				}
-				conn, err := nats.Connect(addr, nats.NoReconnect(), nats.Timeout(patience))
+				conn, err := nats.Connect(addr, nats.NoReconnect(), nats.Timeout(requestTimeout))
 				if err != nil {
 					return err
 				}
@@ -77,7 +77,7 @@ func TestProxy(t *testing.T) {
 	}
 }
 
-func TestReadOperation(t *testing.T) {
+func TestReadPacket(t *testing.T) {
 	for text, want := range map[string]string{
 		"ping\r\n":                                `PING [] "" ""`,
 		"PUB a.b reply 4\r\nx\r\ny\r\n":           `PUB [a.b reply] "" "x\r\ny"`,
@@ -87,12 +87,12 @@ func TestReadOperation(t *testing.T) {
 		"PUB a -1\r\n":                            "a message has an invalid size",
 		"PUB a 9\r\nx":                            "unexpected EOF",
 	} {
-		o, err := readOperation(bufio.NewReader(strings.NewReader(text)))
-		got := fmt.Sprintf("%s %v %q %q", o.verb, o.args, o.header, o.body)
+		pkt, err := readPacket(bufio.NewReader(strings.NewReader(text)))
+		got := fmt.Sprintf("%s %v %q %q", pkt.verb, pkt.args, pkt.header, pkt.body)
 		if err != nil {
 			got = err.Error()
-		} else if string(o.raw) != text {
-			t.Errorf("%q is passed on as %q", text, o.raw)
+		} else if string(pkt.raw) != text {
+			t.Errorf("%q is passed on as %q", text, pkt.raw)
 		}
 		if got != want {
 			t.Errorf("%q gives %s, want %s", text, got, want)
@@ -100,26 +100,26 @@ func TestReadOperation(t *testing.T) {
 	}
 }
 
-// FuzzReadOperation checks that an operation is forwarded byte for byte, and that the functions
+// FuzzReadPacket checks that an operation is forwarded byte for byte, and that the functions
 // which inspect an operation accept every result of readOperation.
-func FuzzReadOperation(f *testing.F) {
+func FuzzReadPacket(f *testing.F) {
 	seeds := []string{
 		"PUB a.b reply 4\r\nx\r\ny\r\n", "PUB $JS.API.STREAM.CREATE.s 0\r\n\r\n", "SUB a.* 1\r\nPING\r\n", "PUB\r\n",
 		"HPUB a 28 29\r\nNATS/1.0\r\nNats-Msg-Id: 1\r\n\r\nx\r\n", "HPUB $KV.b.k 16 16\r\nNATS/1.0 503\r\n\r\n\r\n",
 	}
 	fuzztest.Run(f, seeds, func(t *testing.T, input []byte) {
-		o, err := readOperation(bufio.NewReader(bytes.NewReader(input)))
+		pkt, err := readPacket(bufio.NewReader(bytes.NewReader(input)))
 		x := &connection{client: &client{server: new(server), creators: map[string]int{}}}
-		x.follow(o)
+		x.follow(pkt)
 		if err != nil {
 			return
 		}
-		if len(o.raw) == 0 || !bytes.HasPrefix(input, o.raw) {
-			t.Errorf("the operation is forwarded as %q", o.raw)
+		if len(pkt.raw) == 0 || !bytes.HasPrefix(input, pkt.raw) {
+			t.Errorf("the operation is forwarded as %q", pkt.raw)
 		}
-		if o.verb == "PUB" {
-			if m := o.message(); m.Topic == "" || !strings.HasPrefix(o.args[0], m.Topic) {
-				t.Errorf("the subject %q gives the topic %q", o.args[0], m.Topic)
+		if pkt.verb == "PUB" {
+			if m := pkt.message(); m.Topic == "" || !strings.HasPrefix(pkt.args[0], m.Topic) {
+				t.Errorf("the subject %q gives the topic %q", pkt.args[0], m.Topic)
 			}
 		}
 	})
@@ -127,7 +127,7 @@ func FuzzReadOperation(f *testing.F) {
 
 // A parsingServer is a stand-in for a NATS server. It parses what a client sends, responds to each
 // PING, and passes each publish to the channel.
-type parsingServer chan operation
+type parsingServer chan packet
 
 // InProcessConn implements [nats.InProcessConnProvider].
 func (s parsingServer) InProcessConn() (net.Conn, error) {
@@ -136,13 +136,13 @@ func (s parsingServer) InProcessConn() (net.Conn, error) {
 		defer close(s)
 		io.WriteString(serverEnd, `INFO {"headers":true,"max_payload":100000000}`+"\r\n")
 		for from := bufio.NewReader(serverEnd); ; {
-			switch o, err := readOperation(from); {
+			switch pkt, err := readPacket(from); {
 			case err != nil:
 				return
-			case o.verb == "PING":
+			case pkt.verb == "PING":
 				io.WriteString(serverEnd, "PONG\r\n")
-			case o.verb == "PUB":
-				s <- o
+			case pkt.verb == "PUB":
+				s <- pkt
 			}
 		}
 	}()
@@ -153,7 +153,7 @@ func (s parsingServer) InProcessConn() (net.Conn, error) {
 // SUBJECT|ID|BODY.
 func FuzzPublish(f *testing.F) {
 	published := make(parsingServer, 1)
-	conn := must(nats.Connect("", nats.InProcessServer(published), nats.NoReconnect(), nats.Timeout(patience)))
+	conn := must(nats.Connect("", nats.InProcessServer(published), nats.NoReconnect(), nats.Timeout(requestTimeout)))
 	f.Cleanup(conn.Close)
 	seeds := []string{"orders.new||{}", "a|m1|x\r\nPING\r\n", "no\u00a0break.café|2|"}
 	fuzztest.Run(f, seeds, func(t *testing.T, input string) {
@@ -169,11 +169,11 @@ func FuzzPublish(f *testing.F) {
 		if err := conn.PublishMsg(sent); err != nil {
 			t.Fatal(err)
 		}
-		o := <-published
-		if !slices.Equal(o.args, []string{subject, "inbox"}) {
-			t.Fatalf("the arguments are %q", o.args)
+		pkt := <-published
+		if !slices.Equal(pkt.args, []string{subject, "inbox"}) {
+			t.Fatalf("the arguments are %q", pkt.args)
 		}
-		if m := o.message(); m.Topic != subject || m.ID != id || string(m.Body) != body {
+		if m := pkt.message(); m.Topic != subject || m.ID != id || string(m.Body) != body {
 			t.Errorf("the message is %+v", m)
 		}
 	})

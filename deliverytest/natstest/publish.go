@@ -20,42 +20,42 @@ import (
 
 // This file makes a step of each publish.
 
-// refusal is the answer to a publish that fails.
-const refusal = `{"error":{"code":503,"err_code":10023,"description":"` + op.InjectedFailure + `"}}`
+// failureResponse is the answer to a publish that fails.
+const failureResponse = `{"error":{"code":503,"err_code":10023,"description":"` + op.InjectedFailure + `"}}`
 
 // headers returns the headers of a message, or nil if the message has none. It also returns nil for
 // a malformed header block, which no consumer could read either.
-func (o operation) headers() nats.Header {
-	if len(o.header) == 0 {
+func (pkt packet) headers() nats.Header {
+	if len(pkt.header) == 0 {
 		return nil
 	}
 	// DecodeHeadersMsg panics if the version is followed by less than a status code of three digits.
-	firstLine, _, _ := strings.Cut(string(o.header), "\n")
+	firstLine, _, _ := strings.Cut(string(pkt.header), "\n")
 	status := strings.TrimPrefix(strings.TrimSuffix(firstLine, "\r"), "NATS/1.0")
 	if status != "" && len(strings.TrimSpace(status)) < 3 {
 		return nil
 	}
-	header, _ := nats.DecodeHeadersMsg(o.header)
+	header, _ := nats.DecodeHeadersMsg(pkt.header)
 	return header
 }
 
 // message returns that of a publish.
-func (o operation) message() op.Message {
-	if bucket := bucketOf(o.args[0]); bucket != "" { // the key may differ between runs
+func (pkt packet) message() op.Message {
+	if bucket := bucketOf(pkt.args[0]); bucket != "" { // the key may differ between runs
 		return op.Message{Topic: bucket}
 	}
-	header := o.headers()
+	header := pkt.headers()
 	var others []op.Header
 	for _, name := range slices.Sorted(maps.Keys(header)) {
 		if name != jetstream.MsgIDHeader && !strings.HasPrefix(name, "Nats-Expected-") { // those are for the stream
 			others = append(others, op.Header{Name: name, Value: strings.Join(header[name], ", ")})
 		}
 	}
-	return op.Message{Topic: o.args[0], ID: header.Get(jetstream.MsgIDHeader), Body: o.body}.WithHeaders(others)
+	return op.Message{Topic: pkt.args[0], ID: header.Get(jetstream.MsgIDHeader), Body: pkt.body}.WithHeaders(others)
 }
 
-func (x *connection) publish(o operation) error {
-	subject, reply := o.args[0], strings.Join(o.args[1:], "")
+func (x *connection) publish(pkt packet) error {
+	subject, reply := pkt.args[0], strings.Join(pkt.args[1:], "")
 	s, _ := x.serverFor(subject)
 	streams, err := s.streams()
 	if err != nil {
@@ -74,19 +74,19 @@ func (x *connection) publish(o operation) error {
 		risk = op.Unconfirmed
 	case stream == nil: // the server says that nobody responds, unless it is a request to the service itself
 		x.gate.Note("publishes to " + subject + ", which no stream stores")
-		return x.forward(o)
+		return x.forward(pkt)
 	case stream.Config.Storage == natsd.MemoryStorage && !s.isReplicated(stream.Name):
 		risk = op.Transient
 	}
-	m, success := o.message(), op.Stored
+	m, success := pkt.message(), op.Stored
 	isStopped := bucketOf(subject) == "" && op.Stops(x.gate, subject)
 	if isStopped && stream != nil {
-		if err := x.checkStoppable(o); err != nil {
+		if err := x.checkStoppable(pkt); err != nil {
 			return err
 		}
 	}
 	x.mu.Lock()
-	x.heard[subject] = x.heard[subject] || x.listensTo(subject)
+	x.isSelfSubscribed[subject] = x.isSelfSubscribed[subject] || x.listensTo(subject)
 	x.mu.Unlock()
 	if bucketOf(subject) != "" {
 		x.compareBucket(m.Topic)
@@ -94,10 +94,10 @@ func (x *connection) publish(o operation) error {
 	} else if stream != nil && stream.Config.Retention == natsd.InterestPolicy && !s.hasConsumer(stream, subject) {
 		success = op.Forwarded
 	}
-	if id := o.headers().Get(jetstream.MsgIDHeader); stream != nil && id != "" {
+	if id := pkt.headers().Get(jetstream.MsgIDHeader); stream != nil && id != "" {
 		if m.IsDeduplicated = !s.remember(streamID{stream.Name, id}, stream.Config.Duplicates); !m.IsDeduplicated {
 			x.gate.Note("publishes after a wait that outlasts the duplicate window of the stream " + stream.Name)
-			o.renameHeader(jetstream.MsgIDHeader, hiddenID)
+			pkt.renameHeader(jetstream.MsgIDHeader, hiddenID)
 		}
 	}
 	publishing := op.Publishing(m, risk)
@@ -109,9 +109,9 @@ func (x *connection) publish(o operation) error {
 			x.awaitedMu.Lock()
 			x.awaited[reply] = pendingPublish{publishing.Name, success, after}
 			x.awaitedMu.Unlock()
-			return x.pass(o, stream, isStopped)
+			return x.pass(pkt, stream, isStopped)
 		}
-		err = x.pass(o, stream, isStopped)
+		err = x.pass(pkt, stream, isStopped)
 		switch verdict := after(op.Response{Outcome: success}); verdict {
 		case op.Pass, op.Fail: // There is no response that Fail could withhold.
 			return err
@@ -129,14 +129,14 @@ func (x *connection) publish(o operation) error {
 		if reply == "" {
 			return nil
 		}
-		return x.admin.Publish(reply, []byte(refusal))
+		return x.admin.Publish(reply, []byte(failureResponse))
 	case op.Lose, op.Misroute:
 		after(op.Response{})
 		if reply == "" {
 			return nil
 		}
-		answer, err := json.Marshal(jetstream.PubAck{Stream: stream.Name, Sequence: stream.State.LastSeq + 1})
-		return errors.Join(err, x.admin.Publish(reply, answer))
+		response, err := json.Marshal(jetstream.PubAck{Stream: stream.Name, Sequence: stream.State.LastSeq + 1})
+		return errors.Join(err, x.admin.Publish(reply, response))
 	default:
 		op.RefuseVerdict(x.gate, verdict, publishing.Name)
 		after(op.Response{})
@@ -159,17 +159,17 @@ type pendingPublish struct {
 
 // finishPublish reports o, the stream's response to the publish p, to the gate, and carries out the
 // gate's verdict on the response. It reports whether the client is to get the response now.
-func (x *connection) finishPublish(p pendingPublish, o operation) bool {
-	response := op.Response{Delay: lateness}
+func (x *connection) finishPublish(p pendingPublish, pkt packet) bool {
+	response := op.Response{Delay: responseDelay}
 	var stored jetstream.PubAck
-	if json.Unmarshal(o.body, &stored) == nil && stored.Sequence > 0 && !stored.Duplicate {
+	if json.Unmarshal(pkt.body, &stored) == nil && stored.Sequence > 0 && !stored.Duplicate {
 		response.Outcome = p.success
 	}
 	switch verdict := p.after(response); verdict {
 	case op.Pass:
 		return true
 	case op.Fail:
-		time.AfterFunc(lateness, func() { x.conn.Write(o.raw) })
+		time.AfterFunc(responseDelay, func() { x.conn.Write(pkt.raw) })
 	case op.Cut:
 		x.conn.Close()
 	default:
@@ -181,7 +181,7 @@ func (x *connection) finishPublish(p pendingPublish, o operation) bool {
 
 // hasConsumer reports whether any consumer of a stream takes a subject.
 func (s *server) hasConsumer(stream *natsd.StreamDetail, subject string) bool {
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), requestTimeout)
 	defer cancel()
 	handle, err := s.js.Stream(ctx, stream.Name)
 	if err != nil {
@@ -199,12 +199,12 @@ func (s *server) hasConsumer(stream *natsd.StreamDetail, subject string) bool {
 var replicas = regexp.MustCompile(`("num_replicas": ?)[2-9]`)
 
 // lowerReplicas changes a request in place so that one server is enough, and records that a stream has asked for more.
-func (s *server) lowerReplicas(o operation) {
-	if !replicas.Match(o.body) {
+func (s *server) lowerReplicas(pkt packet) {
+	if !replicas.Match(pkt.body) {
 		return
 	}
-	copy(o.body, replicas.ReplaceAll(o.body, []byte("${1}1")))
-	if words := strings.Split(o.args[0], "."); len(words) == 5 && words[2] == "STREAM" {
+	copy(pkt.body, replicas.ReplaceAll(pkt.body, []byte("${1}1")))
+	if words := strings.Split(pkt.args[0], "."); len(words) == 5 && words[2] == "STREAM" {
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		s.replicated[words[4]] = true

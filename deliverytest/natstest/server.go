@@ -17,8 +17,8 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/scratch"
 )
 
-// patience limits each request of the test itself.
-const patience = time.Minute
+// requestTimeout limits each request of the test itself.
+const requestTimeout = time.Minute
 
 // A server is that of one run. It has no port.
 type server struct {
@@ -28,15 +28,15 @@ type server struct {
 	js    jetstream.JetStream
 
 	mu sync.Mutex
-	// fed holds the subjects that the test has sent to, with the sequence number of the last message in a stream.
-	fed map[string]uint64
+	// testSequences holds the subjects that the test has sent to, with the sequence number of the last message in a stream.
+	testSequences map[string]uint64
 	// published holds the subjects that processes have sent to, and inboxes the stems of those for answers.
 	published, inboxes map[string]bool
 	// replicated holds the streams that have asked for several replicas.
 	replicated map[string]bool
 	// sent holds the test's messages with an ID, and receipts the real subject for each acknowledgement that is shown with another.
-	sent     map[content]bool
-	receipts map[string]string
+	sent            map[content]bool
+	realAckSubjects map[string]string
 	// windows holds how long a stream remembers each ID that it was sent, or 0 if that time counts as over.
 	windows map[streamID]time.Duration
 	flow
@@ -44,8 +44,8 @@ type server struct {
 
 func open() (_ op.Server, err error) {
 	s := &server{
-		fed: map[string]uint64{}, published: map[string]bool{}, inboxes: map[string]bool{}, replicated: map[string]bool{},
-		sent: map[content]bool{}, receipts: map[string]string{}, windows: map[streamID]time.Duration{}, flow: newFlow(),
+		testSequences: map[string]uint64{}, published: map[string]bool{}, inboxes: map[string]bool{}, replicated: map[string]bool{},
+		sent: map[content]bool{}, realAckSubjects: map[string]string{}, windows: map[streamID]time.Duration{}, flow: newFlow(),
 	}
 	if s.dir, err = scratch.New(os.TempDir(), "nats"); err != nil {
 		return nil, err
@@ -63,13 +63,13 @@ func open() (_ op.Server, err error) {
 	if err != nil {
 		return nil, err
 	}
-	if s.natsd.Start(); !s.natsd.ReadyForConnections(patience) {
+	if s.natsd.Start(); !s.natsd.ReadyForConnections(requestTimeout) {
 		return nil, errors.New("it does not get ready")
 	}
-	if s.admin, err = nats.Connect("", nats.InProcessServer(s.natsd), nats.Timeout(patience)); err != nil {
+	if s.admin, err = nats.Connect("", nats.InProcessServer(s.natsd), nats.Timeout(requestTimeout)); err != nil {
 		return nil, err
 	}
-	s.js, err = jetstream.New(s.admin, jetstream.WithDefaultTimeout(patience))
+	s.js, err = jetstream.New(s.admin, jetstream.WithDefaultTimeout(requestTimeout))
 	return s, err
 }
 
@@ -106,11 +106,11 @@ func (s *server) streams() ([]natsd.StreamDetail, error) {
 
 // describe returns the state of a consumer, or nil if that has been deleted.
 func (s *server) describe(c consumer) (*natsd.ConsumerInfo, error) {
-	answer, err := s.admin.Request(fmt.Sprintf(natsd.JSApiConsumerInfoT, c.stream, c.name), nil, patience)
+	reply, err := s.admin.Request(fmt.Sprintf(natsd.JSApiConsumerInfoT, c.stream, c.name), nil, requestTimeout)
 	if err != nil {
 		return nil, err
 	}
 	var response natsd.JSApiConsumerInfoResponse
-	err = json.Unmarshal(answer.Data, &response)
+	err = json.Unmarshal(reply.Data, &response)
 	return response.ConsumerInfo, err
 }

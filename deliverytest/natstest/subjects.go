@@ -30,8 +30,8 @@ func (s *server) isInbox(subject string) bool {
 	return strings.HasPrefix(subject, nats.InboxPrefix) || s.inboxes[words.ReplySubject.FindString(subject)]
 }
 
-// isForAnswers reports whether a subscription is to an inbox. It comes before the first request that names that.
-func isForAnswers(filter string) bool {
+// isInboxFilter reports whether a subscription is to an inbox. It comes before the first request that names that.
+func isInboxFilter(filter string) bool {
 	return strings.HasPrefix(filter, nats.InboxPrefix) || words.ReplySubject.MatchString(filter)
 }
 
@@ -46,8 +46,8 @@ func (c *client) UnusedSubscriptions() []string {
 	readers, _ := c.readers() // Unsettled reports any error
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	pushed, used := slices.Collect(maps.Values(c.pushes)), slices.Concat(slices.Collect(maps.Keys(c.fed)), slices.Collect(maps.Keys(c.published)))
-	filters := slices.DeleteFunc(slices.Collect(maps.Values(c.subscriptions)), func(f string) bool { return isForAnswers(f) || slices.Contains(pushed, f) })
+	pushed, used := slices.Collect(maps.Values(c.pushes)), slices.Concat(slices.Collect(maps.Keys(c.testSequences)), slices.Collect(maps.Keys(c.published)))
+	filters := slices.DeleteFunc(slices.Collect(maps.Values(c.subscriptions)), func(f string) bool { return isInboxFilter(f) || slices.Contains(pushed, f) })
 	for _, r := range readers {
 		filters = append(filters, r.filters()...)
 	}

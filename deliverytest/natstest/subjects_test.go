@@ -35,9 +35,9 @@ func TestSubjects(t *testing.T) {
 	defer s.Close()
 	l := must(op.Listen(s, messages))
 	defer l.Close()
-	conn := must(nats.Connect(l.Addr(), nats.CustomInboxPrefix("_shop"), nats.Timeout(patience)))
+	conn := must(nats.Connect(l.Addr(), nats.CustomInboxPrefix("_shop"), nats.Timeout(requestTimeout)))
 	defer conn.Close()
-	js := must(conn.JetStream(nats.MaxWait(patience)))
+	js := must(conn.JetStream(nats.MaxWait(requestTimeout)))
 	must(js.AddStream(&nats.StreamConfig{Name: "S", Subjects: []string{"s.>"}}))
 	for _, subject := range []string{"s.fed", "s.unfed", "s.own", "s.retry"} {
 		must(js.SubscribeSync(subject))
@@ -53,13 +53,13 @@ func TestSubjects(t *testing.T) {
 	}
 }
 
-// FuzzReceipt checks that the proxy reads an acknowledgement subject as nats.go does, and can put
+// FuzzAckSubject checks that the proxy reads an acknowledgement subject as nats.go does, and can put
 // the subject together again.
-func FuzzReceipt(f *testing.F) {
+func FuzzAckSubject(f *testing.F) {
 	seeds := []string{"S.c.1.20.3.1700000000.0", "domain.account.S.c.1.20.3.1700000000.0.token"}
 	fuzztest.Run(f, seeds, func(t *testing.T, input string) {
 		subject := ackPrefix + input
-		prefix, r := parseReceipt(subject)
+		prefix, r := parseAckSubject(subject)
 		want, err := (&nats.Msg{Reply: subject, Sub: new(nats.Subscription)}).Metadata()
 		if (r == nil) != (err != nil) {
 			t.Fatalf("the receipt is %q, but the error of nats.go is %v", r, err)

@@ -20,8 +20,8 @@ type connection struct {
 	from           *bufio.Reader
 	// postponed holds the frames of other channels that have come between those of a publish.
 	postponed []frame
-	// answersEnded is closed when the broker has closed the connection.
-	answersEnded chan struct{}
+	// responsesEnded is closed when the broker has closed the connection.
+	responsesEnded chan struct{}
 	// channels is guarded by server.mu, as are the fields of each.
 	channels map[uint16]*channel
 }
@@ -54,7 +54,7 @@ func (x *connection) refuse(what string) error {
 }
 
 func (c *client) Serve(ctx context.Context, conn net.Conn) {
-	x := &connection{client: c, conn: conn, from: bufio.NewReader(conn), answersEnded: make(chan struct{}), channels: map[uint16]*channel{}}
+	x := &connection{client: c, conn: conn, from: bufio.NewReader(conn), responsesEnded: make(chan struct{}), channels: map[uint16]*channel{}}
 	greeting := make([]byte, 8)
 	if _, err := io.ReadFull(x.from, greeting); err != nil {
 		return
@@ -70,9 +70,9 @@ func (c *client) Serve(ctx context.Context, conn net.Conn) {
 	defer x.upstream.Close()
 	defer context.AfterFunc(ctx, x.limitWait)()
 	go func() {
-		defer close(x.answersEnded)
+		defer close(x.responsesEnded)
 		defer conn.Close()
-		x.carryAnswers()
+		x.carryResponses()
 	}()
 	x.upstream.Write(greeting)
 	x.carryRequests()
@@ -81,7 +81,7 @@ func (c *client) Serve(ctx context.Context, conn net.Conn) {
 	conn.Close()
 	x.limitWait()
 	x.request(call(connectionClose).short(200).shortString("").long(0).on(0))
-	<-x.answersEnded
+	<-x.responsesEnded
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for id := range x.channels {
@@ -97,7 +97,7 @@ func (x *connection) beat() {
 	defer ticker.Stop()
 	for {
 		select {
-		case <-x.answersEnded:
+		case <-x.responsesEnded:
 			return
 		case <-ticker.C:
 			x.request(frame{kind: heartbeatFrame})
@@ -149,13 +149,13 @@ func (x *connection) forget(id uint16) {
 	}
 	clear(ch.unacked)
 	if ch.isClosing = true; ch.publish != nil {
-		close(ch.publish.answered)
+		close(ch.publish.confirmed)
 		ch.publish = nil
 	}
 }
 
-// carryAnswers reads until the broker closes the connection, even if the client has gone.
-func (x *connection) carryAnswers() {
+// carryResponses reads until the broker closes the connection, even if the client has gone.
+func (x *connection) carryResponses() {
 	for from := bufio.NewReader(x.upstream); ; {
 		f, err := readFrame(from)
 		if err != nil {
@@ -163,16 +163,16 @@ func (x *connection) carryAnswers() {
 		}
 		x.mu.Lock()
 		p := x.channel(f.channel).publish
-		answer, note := x.translate(f)
+		response, note := x.translate(f)
 		x.mu.Unlock()
-		if p != nil && p.answer != 0 {
-			answer = x.confirm(f.channel, p)
+		if p != nil && p.confirmation != 0 {
+			response = x.confirm(f.channel, p)
 		}
 		if note != "" {
 			x.gate.Note(note)
 		}
-		if answer != nil {
-			x.conn.Write(answer.encode())
+		if response != nil {
+			x.conn.Write(response.encode())
 		}
 		if f.kind == methodFrame && method((&decoder{rest: f.payload}).number(4)) == connectionCloseOk {
 			return
@@ -182,7 +182,7 @@ func (x *connection) carryAnswers() {
 
 // translate returns what the client gets for a frame of the broker, if anything, and a line for the story.
 // The caller holds server.mu.
-func (x *connection) translate(f frame) (answer *frame, note string) {
+func (x *connection) translate(f frame) (response *frame, note string) {
 	ch, d := x.channel(f.channel), &decoder{rest: f.payload}
 	replace := func(payload fields) *frame { return &frame{f.kind, f.channel, payload} }
 	switch {
@@ -234,7 +234,7 @@ func (x *connection) translate(f frame) (answer *frame, note string) {
 		note = fmt.Sprintf("is delivered a message from the queue %s", ch.consumers[name].queue)
 		return replace(call(m).shortString(name).longLong(tag).octet(isAgain).shortString(exchange).raw(d.rest)), note
 	case basicReturn, basicAck, basicNack:
-		return ch.hear(m, f.channel), ""
+		return ch.noteResponse(m, f.channel), ""
 	}
 	return &f, ""
 }

@@ -15,7 +15,7 @@ func (s *server) hasExchange(name string) bool { return builtIn[name] != "" || s
 // destinations is like [server.takers], but also follows alternate exchanges. The caller holds s.mu.
 func (s *server) destinations(r route) []string {
 	for tried := map[string]bool{}; !tried[r.exchange]; {
-		names := s.takers(r)
+		names := s.matchingQueues(r)
 		alternate, hasAlternate := s.alternates[r.exchange]
 		if len(names) > 0 || !hasAlternate {
 			return names

@@ -66,10 +66,10 @@ func FuzzHeader(f *testing.F) {
 		if !bytes.Equal(h.encode(), payload) {
 			t.Fatalf("the header becomes %q", h.encode())
 		}
-		want := h.readable()
+		want := h.applicationHeaders()
 		h.headers.showExpiries(func(string) bool { return true })
-		if edited, err := decodeHeader(h.encode()); err != nil || !slices.Equal(edited.readable(), want) {
-			t.Errorf("after the edits, got %q, %v; want %q", edited.readable(), err, want)
+		if edited, err := decodeHeader(h.encode()); err != nil || !slices.Equal(edited.applicationHeaders(), want) {
+			t.Errorf("after the edits, got %q, %v; want %q", edited.applicationHeaders(), err, want)
 		}
 	})
 }

@@ -16,8 +16,8 @@ import (
 // fromBroker matches the headers that RabbitMQ adds. A service that passes a message on may copy them.
 var fromBroker = regexp.MustCompile(`^x-(?:death|(?:first|last)-death-\w+|(?:delivery|acquired)-count)$`)
 
-// readable returns the properties and headers that a publisher has given to a consumer.
-func (h header) readable() []op.Header {
+// applicationHeaders returns the properties and headers that a publisher has given to a consumer.
+func (h header) applicationHeaders() []op.Header {
 	all := slices.DeleteFunc([]op.Header{
 		{Name: "content-type", Value: h.contentType}, {Name: "correlation-id", Value: h.correlationID},
 		{Name: "reply-to", Value: h.replyTo}, {Name: "type", Value: h.messageType},

@@ -7,11 +7,11 @@ import (
 
 func text(name, value string) entry { return entry{name: name, kind: textKind, value: []byte(value)} }
 
-func TestReadable(t *testing.T) {
+func TestApplicationHeaders(t *testing.T) {
 	headers := table{text("x-first-death-queue", "q"), text("tenant", "a"), {name: "delta", kind: 's', value: []byte{0xff, 0xfe}}}
 	h, err := decodeHeader(fields{}.long(60 << 16).longLong(0).short(hasHeaders | hasReplyTo | hasTimestamp | hasType).
 		table(headers).shortString("answers").longLong(1).shortString("credit"))
-	if got := fmt.Sprint(h.readable()); err != nil || got != "[{reply-to answers} {type credit} {delta -2} {tenant a}]" {
+	if got := fmt.Sprint(h.applicationHeaders()); err != nil || got != "[{reply-to answers} {type credit} {delta -2} {tenant a}]" {
 		t.Errorf("got %s, %v", got, err)
 	}
 }

@@ -34,9 +34,9 @@ type publish struct {
 	// wouldBeTaken reports whether it is stopped, and a queue would otherwise take it.
 	wouldBeTaken bool
 	// tag is the number by which the client knows it, or 0 if that wants no confirmation. answer is the broker's, once it has come.
-	tag      uint64
-	answer   method
-	answered chan struct{}
+	tag          uint64
+	confirmation method
+	confirmed    chan struct{}
 	// finish tells the gate of its outcome, and returns the verdict on that. Only the first call does so.
 	finish func() op.Verdict
 }
@@ -44,7 +44,7 @@ type publish struct {
 func (x *connection) publish(r request) error {
 	const mandatory = 1
 	r.bytes(2)
-	p := &publish{route: route{r.shortString(), r.shortString()}, isMandatory: r.octet()&mandatory != 0, answered: make(chan struct{})}
+	p := &publish{route: route{r.shortString(), r.shortString()}, isMandatory: r.octet()&mandatory != 0, confirmed: make(chan struct{})}
 	exchange := x.exchangeFor(r, p.exchange)
 	h, body, content, err := x.readContent(r.channel)
 	if err != nil || r.err != nil {
@@ -65,7 +65,7 @@ func (x *connection) publish(r request) error {
 	x.mu.Unlock()
 
 	var after op.After
-	m := op.Message{Topic: topicOf(p.exchange, p.key), ID: h.messageID, Body: body}.WithHeaders(h.readable())
+	m := op.Message{Topic: topicOf(p.exchange, p.key), ID: h.messageID, Body: body}.WithHeaders(h.applicationHeaders())
 	isStopped := op.Stops(x.gate, m.Topic)
 	o := op.Publishing(m, risk)
 	p.name = o.Name
@@ -99,8 +99,8 @@ func (x *connection) publish(r request) error {
 		return nil
 	}
 	if !ch.isConfirming {
-		const noAnswer = 1
-		frames = append([]frame{call(confirmSelect).octet(noAnswer).on(r.channel)}, frames...)
+		const noResponse = 1
+		frames = append([]frame{call(confirmSelect).octet(noResponse).on(r.channel)}, frames...)
 	}
 	if ch.isConfirming, ch.publish = true, p; ch.wantsConfirms {
 		ch.count++
@@ -111,15 +111,15 @@ func (x *connection) publish(r request) error {
 		return err
 	}
 	select {
-	case <-p.answered:
-	case <-x.answersEnded:
+	case <-p.confirmed:
+	case <-x.responsesEnded:
 	}
 	return nil
 }
 
 // confirm returns what the client gets for the broker's answer to p, if anything.
 func (x *connection) confirm(channel uint16, p *publish) *frame {
-	answer := p.answer
+	response := p.confirmation
 	switch verdict := p.finish(); verdict {
 	case op.Pass:
 	case op.Fail, op.Cut:
@@ -134,9 +134,9 @@ func (x *connection) confirm(channel uint16, p *publish) *frame {
 	case p.tag == 0:
 		return nil
 	case p.verdict == op.Fail:
-		answer = basicNack
+		response = basicNack
 	}
-	f := call(answer).longLong(p.tag).octet(0).on(channel)
+	f := call(response).longLong(p.tag).octet(0).on(channel)
 	return &f
 }
 
@@ -159,9 +159,9 @@ func (x *connection) readContent(channel uint16) (h header, body []byte, frames 
 	return h, body, frames, nil
 }
 
-// hear is told that the broker returns, confirms or refuses a publish. It returns what the client gets at once.
+// noteResponse is told that the broker returns, confirms or refuses a publish. It returns what the client gets at once.
 // The caller holds server.mu.
-func (c *confirms) hear(m method, channel uint16) *frame {
+func (c *confirms) noteResponse(m method, channel uint16) *frame {
 	switch p := c.publish; {
 	case p == nil:
 		c.hidesContent = true
@@ -172,15 +172,15 @@ func (c *confirms) hear(m method, channel uint16) *frame {
 	case m == basicReturn:
 		p.isReturned, c.hidesContent = true, true
 	default:
-		c.publish, p.answer = nil, m
-		close(p.answered)
+		c.publish, p.confirmation = nil, m
+		close(p.confirmed)
 	}
 	return nil
 }
 
 func (p *publish) outcome() op.Outcome {
 	switch {
-	case p.verdict != op.Pass, p.answer != basicAck:
+	case p.verdict != op.Pass, p.confirmation != basicAck:
 		return op.Dropped
 	case p.isReturned && !p.wouldBeTaken:
 		return op.Forwarded

@@ -37,8 +37,8 @@ type ledger struct {
 	// dead is the number of dead letters that were found. There can be none unless hasFailed is set.
 	dead      int
 	hasFailed bool
-	// isFed reports whether the test has sent anything, and hasExpiring whether the service has sent a message with an expiration.
-	isFed, hasExpiring bool
+	// hasTestMessage reports whether the test has sent anything, and hasExpiring whether the service has sent a message with an expiration.
+	hasTestMessage, hasExpiring bool
 }
 
 // expect changes the number of deliveries that are due.
@@ -206,7 +206,7 @@ func (c *client) send(m Message, body string) (missing string, err error) {
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		c.expect(n)
-		c.isFed = true
+		c.hasTestMessage = true
 	}
 	expect(1)
 	err = c.do(func(ch *amqp.Channel) error {
@@ -246,7 +246,7 @@ func topicOf(exchange, key string) string {
 func (c *client) Unacknowledged() (string, error) {
 	const unacked = "acknowledge its message"
 	c.mu.Lock()
-	holds, isAway := c.unacked > 0, c.isFed && len(c.consumed) == 0
+	holds, isAway := c.unacked > 0, c.hasTestMessage && len(c.consumed) == 0
 	c.mu.Unlock()
 	switch {
 	case holds:
@@ -263,7 +263,7 @@ func (c *client) Unacknowledged() (string, error) {
 		return "", err
 	}
 	// A message that stays away has gone with its queue, or to an exchange without one. The result shows if that matters.
-	const patience = 3 * time.Second
+	const gracePeriod = 3 * time.Second
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	switch {
@@ -273,7 +273,7 @@ func (c *client) Unacknowledged() (string, error) {
 	case c.dueSince.IsZero():
 		c.dueSince = time.Now()
 		fallthrough
-	case time.Since(c.dueSince) < patience:
+	case time.Since(c.dueSince) < gracePeriod:
 		return "get its message", nil
 	default:
 		c.expect(-c.due)

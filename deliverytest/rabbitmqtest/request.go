@@ -35,7 +35,7 @@ func (x *connection) carryRequests() {
 		case basicPublish:
 			err = x.publish(r)
 		case basicAck, basicReject, basicNack:
-			err = x.settle(r, f)
+			err = x.acknowledge(r, f)
 		case basicGet:
 			err = x.refuse("polls a queue with basic.get, which the test does not support")
 		case transactionSelect:
@@ -141,8 +141,8 @@ func checked(r request, name string, err error) string {
 	return name
 }
 
-// fence returns the arguments with the real name of the exchange that one of them names, or with the anchor.
-func (x *connection) fence(r request, args table, name string) table {
+// confineExchange returns the arguments with the real name of the exchange that one of them names, or with the anchor.
+func (x *connection) confineExchange(r request, args table, name string) table {
 	real := x.prefix + anchor
 	if given := args.get(name); given != nil {
 		real = x.exchangeFor(r, string(given))
@@ -177,7 +177,7 @@ func (x *connection) declareExchange(r request) []frame {
 		x.mu.Unlock()
 	}
 	return x.thenBind(r, bits,
-		call(exchangeDeclare).raw(reserved).shortString(name).shortString(kind).octet(bits|autoDelete).table(x.fence(r, args, alternateExchange)),
+		call(exchangeDeclare).raw(reserved).shortString(name).shortString(kind).octet(bits|autoDelete).table(x.confineExchange(r, args, alternateExchange)),
 		call(exchangeBind).short(0).shortString(x.prefix+anchor).shortString(name).shortString(""))
 }
 
@@ -208,15 +208,15 @@ func (x *connection) declareQueue(r request) []frame {
 	if bits&exclusive != 0 { // the test could not look at it; newer brokers want all others to be durable
 		bits = bits&^exclusive | autoDelete | durable
 	}
-	args = x.fence(r, args, deadLetterExchange).with(entry{name: "x-expires", kind: 'I', value: fields{}.long(uint32(expiry.Milliseconds()))})
+	args = x.confineExchange(r, args, deadLetterExchange).with(entry{name: "x-expires", kind: 'I', value: fields{}.long(uint32(expiry.Milliseconds()))})
 	real := x.queueFor(r, name)
 	return x.thenBind(r, bits,
 		call(queueDeclare).raw(reserved).shortString(real).octet(bits).table(args),
 		call(queueBind).short(0).shortString(real).shortString(x.exchangeFor(r, "")).shortString(name))
 }
 
-// settle passes on an acknowledgement or a rejection, which is f.
-func (x *connection) settle(r request, f frame) error {
+// acknowledge passes on an acknowledgement or a rejection, which is f.
+func (x *connection) acknowledge(r request, f frame) error {
 	tag, bits := r.number(8), r.octet()
 	isMultiple, requeues := bits&1 != 0, r.method == basicNack && bits&2 != 0
 	if r.method == basicReject {

@@ -29,9 +29,9 @@ func (s *server) setBinding(b binding, exists bool) {
 	}
 }
 
-// takers returns the queues that may take a message. It takes each binding of an
+// matchingQueues returns the queues that may take a message. It takes each binding of an
 // exchange that does not route by key for a match. The caller holds s.mu.
-func (s *server) takers(r route) (names []string) {
+func (s *server) matchingQueues(r route) (names []string) {
 	if r.exchange == "" && s.queues[r.key] != nil {
 		return []string{r.key}
 	}
@@ -51,7 +51,7 @@ func (s *server) takers(r route) (names []string) {
 
 // storesAll reports whether only quorum queues take a message, which also store a transient one. The caller holds s.mu.
 func (s *server) storesAll(r route) bool {
-	names := s.takers(r)
+	names := s.matchingQueues(r)
 	return len(names) > 0 && !slices.ContainsFunc(names, func(name string) bool { return !s.queues[name].isQuorum })
 }
 
@@ -131,7 +131,9 @@ func (s *server) getsDeadLetters(queue string) bool {
 				}
 			}
 		}
-		if slices.ContainsFunc(keys, func(key string) bool { return slices.Contains(s.takers(route{q.deadLetters.exchange, key}), queue) }) {
+		if slices.ContainsFunc(keys, func(key string) bool {
+			return slices.Contains(s.matchingQueues(route{q.deadLetters.exchange, key}), queue)
+		}) {
 			return true
 		}
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/fuzztest"
 )
 
-func TestUnfed(t *testing.T) {
+func TestUnusedSubscriptions(t *testing.T) {
 	s := &server{
 		queues: map[string]*queue{
 			"credits": {hasDelivered: true}, "debits": {deadLetters: &route{"errors", ""}}, "failed": {}, "debits.retry": {},

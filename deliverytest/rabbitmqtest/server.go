@@ -57,10 +57,10 @@ type server struct {
 	renewed chan struct{}
 
 	// adminMu guards the test's own channel, and copies, which holds the built-in exchanges that it has made.
-	adminMu sync.Mutex
-	admin   *amqp.Channel
-	returns chan amqp.Return
-	copies  map[string]bool
+	adminMu    sync.Mutex
+	admin      *amqp.Channel
+	returns    chan amqp.Return
+	hasBuiltIn map[string]bool
 
 	mu sync.Mutex
 	// queues holds those of the service, by the names that it knows.
@@ -84,7 +84,7 @@ func open() (op.Server, error) {
 	if err != nil || uri.Scheme != "amqp" { // the error may quote the password
 		return nil, errors.New(variable + " must have the form amqp://USER:PASSWORD@HOST:PORT/VHOST, without TLS")
 	}
-	s := &server{uri: uri, prefix: "deliverytest_" + randomName() + ".", renewed: make(chan struct{}), copies: map[string]bool{}, queues: map[string]*queue{}}
+	s := &server{uri: uri, prefix: "deliverytest_" + randomName() + ".", renewed: make(chan struct{}), hasBuiltIn: map[string]bool{}, queues: map[string]*queue{}}
 	s.topology = topology{map[string]string{}, map[binding]bool{}}
 	s.published, s.alternates = map[route]bool{}, map[string]string{}
 	if s.conn, err = amqp.Dial(address); err != nil {
@@ -168,8 +168,8 @@ func (s *server) do(f func(*amqp.Channel) error) error {
 }
 
 func isNotFound(err error) bool {
-	var refusal *amqp.Error
-	return errors.As(err, &refusal) && refusal.Code == amqp.NotFound
+	var amqpErr *amqp.Error
+	return errors.As(err, &amqpErr) && amqpErr.Code == amqp.NotFound
 }
 
 // exchange returns the real name of an exchange.
@@ -182,13 +182,13 @@ func (s *server) exchange(name string) (string, error) {
 		return real, nil
 	}
 	return real, s.do(func(ch *amqp.Channel) error {
-		if s.copies[name] {
+		if s.hasBuiltIn[name] {
 			return nil
 		}
 		if err := ch.ExchangeDeclare(real, builtIn[name], name != "", true, false, false, amqp.Table{alternateExchange: s.prefix + anchor}); err != nil {
 			return err
 		}
-		s.copies[name] = true
+		s.hasBuiltIn[name] = true
 		return ch.ExchangeBind(s.prefix+anchor, "", real, false, nil)
 	})
 }

@@ -24,27 +24,27 @@ var _ op.Locker = (*client)(nil)
 
 // lockOf returns the family of a key that r tries to take. Or it returns that of a lock
 // which c has taken, and which r deletes without a look at who holds it by now.
-func (c *client) lockOf(r request) (family string, unlocks bool) {
+func (c *client) lockOf(r request) (keyPattern string, unlocks bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, cmd := range r.commands {
 		if cmd.takesKey() {
-			return c.naming.Load().family(cmd.keys[0]), false
+			return c.naming.Load().keyPattern(cmd.keys[0]), false
 		}
 		for _, k := range cmd.keys {
 			if e := c.entries[k]; (cmd.verb == "DEL" || cmd.verb == "UNLINK") && !r.isWatching && e.holder == c && e.expires() {
-				return e.family, true
+				return e.keyPattern, true
 			}
 		}
 	}
 	return "", false
 }
 
-func (c *client) Release(family string) error {
+func (c *client) Release(keyPattern string) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for k, e := range c.entries {
-		if e.holder == c && e.family == family {
+		if e.holder == c && e.keyPattern == keyPattern {
 			if err := c.remove(k); err != nil {
 				return fmt.Errorf("releasing a lock in Redis: %w", err)
 			}
@@ -87,7 +87,7 @@ func (c *client) seed(words []string) error {
 	case err != nil:
 		return err
 	case command.role == unsupported:
-		return errors.New(command.refusal)
+		return errors.New(command.whyUnsupported)
 	case command.role != write && command.verb != "SELECT" && command.verb != "FUNCTION":
 		return fmt.Errorf("%q is no command that writes keys. Pass each word as an argument of its own", command.verb)
 	}

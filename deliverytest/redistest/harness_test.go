@@ -41,10 +41,10 @@ func closeLater(t *testing.T, s op.Server) {
 type gate struct {
 	decide func(op.Operation) op.Verdict
 
-	mu       sync.Mutex
-	steps    []op.Operation
-	answers  []op.Response
-	refusals []string
+	mu         sync.Mutex
+	operations []op.Operation
+	responses  []op.Response
+	refusals   []string
 }
 
 func (g *gate) Before(o op.Operation) (op.Verdict, op.After) {
@@ -55,7 +55,7 @@ func (g *gate) Before(o op.Operation) (op.Verdict, op.After) {
 	return verdict, func(response op.Response) op.Verdict {
 		g.mu.Lock()
 		defer g.mu.Unlock()
-		g.steps, g.answers = append(g.steps, o), append(g.answers, response)
+		g.operations, g.responses = append(g.operations, o), append(g.responses, response)
 		return op.Pass
 	}
 }
@@ -146,8 +146,8 @@ func (g *gate) each(describe func(op.Operation, op.Response) string) string {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	var texts []string
-	for i, o := range g.steps {
-		texts = append(texts, describe(o, g.answers[i]))
+	for i, o := range g.operations {
+		texts = append(texts, describe(o, g.responses[i]))
 	}
 	return strings.Join(texts, ", ")
 }

@@ -25,8 +25,8 @@ type keyspace struct {
 
 type entry struct {
 	content
-	family string
-	use    use
+	keyPattern string
+	use        use
 	// holder is the process that has taken it with SET NX, if any.
 	holder *client
 }
@@ -50,7 +50,7 @@ func newKeyspace() keyspace { return keyspace{map[key]entry{}, map[string][]stri
 func (s keyspace) clone() keyspace {
 	c := newKeyspace()
 	for k, e := range s.entries {
-		c.entries[k] = entry{content: e.content, family: e.family}
+		c.entries[k] = entry{content: e.content, keyPattern: e.keyPattern}
 	}
 	for name, rows := range s.published {
 		c.published[name] = slices.Clone(rows)
@@ -61,7 +61,7 @@ func (s keyspace) clone() keyspace {
 func (s keyspace) rows() map[string][]string {
 	tables := map[string][]string{}
 	for _, e := range s.entries {
-		tables[source+e.family] = append(tables[source+e.family], e.row)
+		tables[source+e.keyPattern] = append(tables[source+e.keyPattern], e.row)
 	}
 	for name, rows := range s.published {
 		tables[name] = append(tables[name], rows...)
@@ -135,13 +135,13 @@ func (s keyspace) record(c *client, r request, did effect, contents map[key]cont
 			delete(s.entries, k)
 		case !did.changed[k]:
 		case did.assigned[k] && r.takes(k):
-			s.entries[k] = entry{content: content, family: naming.family(k), holder: c}
+			s.entries[k] = entry{content: content, keyPattern: naming.keyPattern(k), holder: c}
 		default:
-			s.entries[k] = entry{content: content, family: naming.family(k), holder: old.holder}
+			s.entries[k] = entry{content: content, keyPattern: naming.keyPattern(k), holder: old.holder}
 		}
 	}
 	for _, m := range did.messages {
-		name := source + "published:" + naming.family(key{name: m.channel})
+		name := source + "published:" + naming.keyPattern(key{name: m.channel})
 		s.published[name] = append(s.published[name], encode(map[string]any{"channel": state.TextOf([]byte(m.channel)), "value": scalarOf(m.body)}))
 	}
 }
@@ -149,9 +149,9 @@ func (s keyspace) record(c *client, r request, did effect, contents map[key]cont
 // longestLock is the most time that a lock has left. A key with more is a claim that is meant to last.
 const longestLock = time.Hour
 
-// obstacles returns the keys that expire soon, and for which somebody may be waiting.
+// blockingKeys returns the keys that expire soon, and for which somebody may be waiting.
 // A key that was only read may as well be a mark or a cache, so they include at most one such, and only if there is no other.
-func (s keyspace) obstacles(now time.Time) []key {
+func (s keyspace) blockingKeys(now time.Time) []key {
 	byUse := map[use][]key{}
 	for k, e := range s.entries {
 		if e.expires() && !e.mayHaveExpired(now) && e.deadline.Sub(now) <= longestLock {

@@ -56,8 +56,8 @@ func (r request) takes(k key) bool {
 	return slices.ContainsFunc(r.commands, func(c cmd) bool { return c.takesKey() && c.keys[0] == k })
 }
 
-// step returns r without its session and its lock. Its text has no values, since those may be secret.
-func (r request) step(n *naming) op.Operation {
+// operation returns r without its session and its lock. Its text has no values, since those may be secret.
+func (r request) operation(n *naming) op.Operation {
 	if r.role() == publish {
 		words := r.commands[0].words
 		return op.Publishing(op.Message{Topic: words[1], Body: []byte(words[2])}, op.NoRisk)
@@ -66,7 +66,7 @@ func (r request) step(n *naming) op.Operation {
 	for _, c := range r.commands {
 		if c.role != housekeeping {
 			texts = append(texts, c.describe(func(k key) string { return state.TextOf([]byte(k.name)) }))
-			shapes = append(shapes, c.describe(n.family))
+			shapes = append(shapes, c.describe(n.keyPattern))
 		}
 	}
 	o := op.Operation{Kind: op.Query, Name: op.Name{Verb: "EXEC"}}
@@ -77,7 +77,7 @@ func (r request) step(n *naming) op.Operation {
 	}
 	o.Text, o.Shape = state.Short(strings.Join(texts, "; ")), strings.Join(shapes, "; ")
 	if keys := r.keys(); len(keys) > 0 {
-		o.Name.Target = n.family(keys[0])
+		o.Name.Target = n.keyPattern(keys[0])
 	}
 	if r.role() == write {
 		o.Kind, o.Autocommits, o.IsAtomic = op.Write, true, true
@@ -117,8 +117,8 @@ func (c cmd) script() string {
 	}
 }
 
-// answer returns what the gate is told of a reply, given the number of keys that r has changed.
-func (r request) answer(reply value, changed int) op.Response {
+// response returns what the gate is told of a reply, given the number of keys that r has changed.
+func (r request) response(reply value, changed int) op.Response {
 	if reply.isFailure() {
 		return op.Response{HasFailed: true, Remark: "Redis answers: " + state.Short(reply.text)}
 	}

@@ -95,9 +95,9 @@ func FuzzCommand(f *testing.F) {
 		want := op.Name{Verb: c.plainVerb()}
 		if len(words) > 1 {
 			c.keys = []key{{name: words[1]}}
-			want.Target = byShape.family(c.keys[0])
+			want.Target = byShape.keyPattern(c.keys[0])
 		}
-		if got := (request{commands: []cmd{c}}).step(byShape).Name; got != want {
+		if got := (request{commands: []cmd{c}}).operation(byShape).Name; got != want {
 			t.Errorf("the operation has the name %q, want %q", got, want)
 		}
 	})

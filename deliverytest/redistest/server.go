@@ -139,7 +139,7 @@ func (s *server) ShiftTimes(time.Duration, []time.Time) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	now := time.Now()
-	for _, k := range s.obstacles(now) {
+	for _, k := range s.blockingKeys(now) {
 		if err := s.remove(k); err != nil {
 			return fmt.Errorf("letting a key of Redis expire: %w", err)
 		}

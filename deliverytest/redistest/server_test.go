@@ -110,7 +110,7 @@ func TestKeyThatExpiresWhileItIsRead(t *testing.T) {
 	}
 }
 
-func TestAge(t *testing.T) {
+func TestShiftTimes(t *testing.T) {
 	const keys = "SET aa 1 EX 60; SET bb 1 EX 600; SET day 1 EX 86400; SET ever 1; "
 	s := newServer(t)
 	for commands, want := range map[string]string{
@@ -137,7 +137,7 @@ func TestAge(t *testing.T) {
 	}
 }
 
-func TestAgeTellsTrackingClients(t *testing.T) {
+func TestShiftTimesTellsTrackingClients(t *testing.T) {
 	s := newServer(t)
 	p := newProcess(t, s, nil)
 	p.send("HELLO 3; SET lock 1 EX 60; CLIENT TRACKING ON; GET lock")

@@ -146,8 +146,8 @@ func (s *session) handle(words []string) error {
 	case err != nil:
 		return err
 	case c.role == unsupported:
-		s.gate.Refuse(c.refusal)
-		s.reply(value{kind: failure, text: "ERR deliverytest: " + c.refusal})
+		s.gate.Refuse(c.whyUnsupported)
+		s.reply(value{kind: failure, text: "ERR deliverytest: " + c.whyUnsupported})
 		return nil
 	case s.tx != nil && c.verb == "EXEC":
 		return s.commit()
@@ -204,12 +204,12 @@ func (s *session) commit() error {
 // perform does with r what the gate says, and returns the reply that the client has got.
 func (s *session) perform(r request) (reply value, err error) {
 	name, verdict, after := s.askGate(r)
-	answer := op.Response{HasFailed: true}
+	response := op.Response{HasFailed: true}
 	switch verdict {
 	case op.Cut:
 		return reply, errOver
 	case op.Down:
-		after(answer)
+		after(response)
 		op.Reset(s.socket)
 		return reply, errOver
 	case op.Fail:
@@ -220,14 +220,14 @@ func (s *session) perform(r request) (reply value, err error) {
 	case op.Pass:
 		var changed int
 		if reply, changed, err = s.run(s.backend, r); err == nil {
-			answer = r.answer(reply, changed)
+			response = r.response(reply, changed)
 		}
 	default:
 		op.RefuseVerdict(s.gate, verdict, name)
-		after(answer)
+		after(response)
 		return reply, errOver
 	}
-	verdict = after(answer)
+	verdict = after(response)
 	if err != nil {
 		return reply, err
 	}
@@ -253,7 +253,7 @@ func (s *session) askGate(r request) (op.Name, op.Verdict, op.After) {
 	if r.role() == housekeeping {
 		return op.Name{}, op.Pass, op.Unchanged
 	}
-	described, asked := r.step(s.naming.Load()), time.Now()
+	described, asked := r.operation(s.naming.Load()), time.Now()
 	described.Session = s
 	described.Lock, described.Unlocks = s.lockOf(r)
 	verdict, after := s.gate.Before(described)

@@ -52,9 +52,9 @@ func TestProxy(t *testing.T) {
 	}
 }
 
-func TestSteps(t *testing.T) {
+func TestOperations(t *testing.T) {
 	const sha = "930269f31393d0be681588b6ab08dccee7d6bb67" // of return(1)
-	for _, c := range []struct{ name, commands, replies, steps string }{
+	for _, c := range []struct{ name, commands, replies, operations string }{
 		{"pipeline", "SET lock:1 a NX; set lock:1 b nx; GET lock:1; GET none", "OK; nil; a; nil", "SET lock:* writes 1, SET lock:* writes 0, GET lock:* 1, GET none 0"},
 		{"poll", "LRANGE jobs 0 9; LPOP jobs; LLEN jobs; RPUSH jobs a b; LRANGE jobs 0 9", "[]; nil; 0; 2; [a b]",
 			"LRANGE jobs 0, LPOP jobs writes 0, LLEN jobs 0, RPUSH jobs writes 1, LRANGE jobs 2"},
@@ -75,8 +75,8 @@ func TestSteps(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			p := newProcess(t, newServer(t), nil)
-			if p.expect(c.commands, c.replies); p.each(nameAndRows) != c.steps {
-				t.Errorf("the steps are %s\nwant %s", p.each(nameAndRows), c.steps)
+			if p.expect(c.commands, c.replies); p.each(nameAndRows) != c.operations {
+				t.Errorf("the steps are %s\nwant %s", p.each(nameAndRows), c.operations)
 			}
 		})
 	}

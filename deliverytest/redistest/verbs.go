@@ -30,8 +30,8 @@ type cmd struct {
 	role  role
 	db    int
 	keys  []key
-	// refusal says why it is unsupported.
-	refusal string
+	// whyUnsupported says why it is unsupported.
+	whyUnsupported string
 }
 
 var (
@@ -52,9 +52,9 @@ func (s *server) parse(words []string, db int, addr *net.TCPAddr) (c cmd, err er
 	c = cmd{words: words, verb: strings.ToUpper(words[0]), db: db}
 	switch other := substitute(words, addr); {
 	case slices.Contains(brokerVerbs, c.verb):
-		c.role, c.refusal = unsupported, fmt.Sprintf(asBroker, c.verb)
+		c.role, c.whyUnsupported = unsupported, fmt.Sprintf(asBroker, c.verb)
 	case c.verb == "SENTINEL":
-		c.role, c.refusal = unsupported, "a client takes Redis for a Sentinel, which is not supported. Give it redistest.Addr as the address of a single server"
+		c.role, c.whyUnsupported = unsupported, "a client takes Redis for a Sentinel, which is not supported. Give it redistest.Addr as the address of a single server"
 	case other != nil:
 		c.words = other
 	case c.verb == "CLIENT", c.verb == "CONFIG": // Redis 6 flags all of their subcommands as admin
@@ -68,7 +68,7 @@ func (s *server) parse(words []string, db int, addr *net.TCPAddr) (c cmd, err er
 		err = s.lookUp(&c)
 	}
 	if slices.ContainsFunc(c.keys, func(k key) bool { return strings.HasPrefix(k.name, "asynq:") }) {
-		c.role, c.refusal = unsupported, fmt.Sprintf(asBroker, "asynq")
+		c.role, c.whyUnsupported = unsupported, fmt.Sprintf(asBroker, "asynq")
 	}
 	return c, err
 }
@@ -109,28 +109,28 @@ func (s *server) lookUp(c *cmd) error {
 func substitute(words []string, addr *net.TCPAddr) []string {
 	switch head := strings.ToUpper(strings.Join(words[:min(2, len(words))], " ")); {
 	case strings.HasPrefix(head, "AUTH "), head == "READONLY", head == "READWRITE", head == "CONFIG SET" && len(words) == 4 && tuning.MatchString(words[2]):
-		return answering(`redis.status_reply('OK')`)
+		return respondWith(`redis.status_reply('OK')`)
 	case strings.HasPrefix(head, "HELLO ") && len(words) >= 5:
 		if at := slices.IndexFunc(words[:len(words)-2], func(w string) bool { return strings.EqualFold(w, "AUTH") }); at > 0 {
 			return slices.Concat(words[:at], words[at+3:])
 		}
 	case strings.HasPrefix(head, "WAIT "): // as if that many replicas had the data
-		return answering(`tonumber(ARGV[1])`, words[1])
+		return respondWith(`tonumber(ARGV[1])`, words[1])
 	case slices.Equal(words, []string{"cluster", "slots"}):
 		// That is the cluster client of go-redis, which needs a node. rueidis asks in upper case, and takes the error for a single server.
-		return answering(`{{0, 16383, {ARGV[1], tonumber(ARGV[2]), 'deliverytest'}}}`, addr.IP.String(), strconv.Itoa(addr.Port))
+		return respondWith(`{{0, 16383, {ARGV[1], tonumber(ARGV[2]), 'deliverytest'}}}`, addr.IP.String(), strconv.Itoa(addr.Port))
 	case forbidden.MatchString(head):
 		return denial(forbidden.FindString(head))
 	}
 	return nil
 }
 
-func answering(expression string, args ...string) []string {
+func respondWith(expression string, args ...string) []string {
 	return append([]string{"EVAL", "return " + expression, "0"}, args...)
 }
 
 func denial(what string) []string {
-	return answering(`redis.error_reply(ARGV[1])`, "ERR deliverytest: "+what+" is not allowed, since a test may change only the keys of its run")
+	return respondWith(`redis.error_reply(ARGV[1])`, "ERR deliverytest: "+what+" is not allowed, since a test may change only the keys of its run")
 }
 
 func (c cmd) isScript() bool {

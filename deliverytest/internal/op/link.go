@@ -18,14 +18,14 @@ type Link struct {
 	serving   sync.WaitGroup
 
 	mu    sync.Mutex
-	open  map[net.Conn]served // nil after Cut
+	open  map[net.Conn]connState // nil after Cut
 	usage Usage
-	// refusals is the number of connections that are still to be turned away after Sever.
-	refusals int
+	// rejections is the number of connections that are still to be turned away after Sever.
+	rejections int
 }
 
-// A served is the state of a connection: how many have come before it, and a channel that is closed when the server has dealt with it.
-type served struct {
+// A connState is the state of a connection: how many have come before it, and a channel that is closed when the server has dealt with it.
+type connState struct {
 	earlier int
 	done    chan struct{}
 }
@@ -70,7 +70,7 @@ func Listen(server Server, gate Gate) (*Link, error) {
 // The address of listener must be a [net.TCPAddr].
 func NewLink(listener net.Listener, server Server, gate Gate) *Link {
 	ctx, cancel := context.WithCancel(context.Background())
-	l := &Link{listener: listener, cancel: cancel, accepting: make(chan struct{}), open: map[net.Conn]served{}}
+	l := &Link{listener: listener, cancel: cancel, accepting: make(chan struct{}), open: map[net.Conn]connState{}}
 	l.Client = server.Connect(gate, listener.Addr().(*net.TCPAddr))
 	go func() {
 		defer close(l.accepting)
@@ -89,14 +89,14 @@ func (l *Link) serve(ctx context.Context, conn net.Conn) {
 		conn.Close()
 		return
 	}
-	if l.refusals > 0 {
-		l.refusals--
+	if l.rejections > 0 {
+		l.rejections--
 		l.usage.Refused++
 		conn.Close()
 		return
 	}
 	done := make(chan struct{})
-	l.open[conn] = served{l.usage.Total, done}
+	l.open[conn] = connState{l.usage.Total, done}
 	l.usage.Total, l.usage.Peak = l.usage.Total+1, max(l.usage.Peak, len(l.open))
 	l.serving.Add(1)
 	go func() {
@@ -136,8 +136,8 @@ func (l *Link) Cut() {
 func (l *Link) Interrupt(own int) (closed int) {
 	l.mu.Lock()
 	open := maps.Clone(l.open)
-	maps.DeleteFunc(open, func(_ net.Conn, s served) bool { return s.earlier < own })
-	l.refusals = len(open)
+	maps.DeleteFunc(open, func(_ net.Conn, s connState) bool { return s.earlier < own })
+	l.rejections = len(open)
 	l.mu.Unlock()
 	for conn := range open {
 		conn.Close()

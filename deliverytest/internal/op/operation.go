@@ -172,11 +172,11 @@ func (w *Work) HasPolled() bool { return w.IsRelay || slices.ContainsFunc(w.Oper
 
 // Routed returns the first n steps, with what is now known of their routing.
 func (w *Work) Routed(n int) []Operation {
-	steps := slices.Clone(w.Operations[:n])
-	for i, o := range steps {
-		steps[i].IsUnrouted = o.Kind == Publish && w.Unrouted[o.Message.Topic]
+	operations := slices.Clone(w.Operations[:n])
+	for i, o := range operations {
+		operations[i].IsUnrouted = o.Kind == Publish && w.Unrouted[o.Message.Topic]
 	}
-	return steps
+	return operations
 }
 
 // Counts holds a number for each name of a step.

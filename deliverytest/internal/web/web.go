@@ -30,7 +30,7 @@ func NewBackend(name string, isWord func(string) bool) *op.Backend {
 func Handle(process op.Host, client op.Client, h http.Handler) {
 	c := client.(*proxy)
 	keys := process.State("keys of "+c.name, func() (any, func() (any, error)) { return new(sync.Map), nil })
-	c.provider.Store(&provider{h, keys.(*sync.Map)})
+	c.stub.Store(&stub{h, keys.(*sync.Map)})
 }
 
 func (h host) Connect(gate op.Gate, _ *net.TCPAddr) op.Client { return &proxy{host: h, gate: gate} }
@@ -40,12 +40,12 @@ func (host) Close() error { return nil }
 // A proxy serves one process.
 type proxy struct {
 	host
-	gate     op.Gate
-	provider atomic.Pointer[provider]
+	gate op.Gate
+	stub atomic.Pointer[stub]
 }
 
-// A provider is the handler of the test. keys holds a *firstUse for each idempotency key that any process of the run has used.
-type provider struct {
+// A stub is the handler of the test. keys holds a *firstUse for each idempotency key that any process of the run has used.
+type stub struct {
 	handler http.Handler
 	keys    *sync.Map
 }
@@ -53,8 +53,8 @@ type provider struct {
 // A firstUse is the request that has taken effect with a key, and its answer. That is nil until one has.
 type firstUse struct {
 	sync.Mutex
-	fields string
-	answer *httptest.ResponseRecorder
+	fields   string
+	response *httptest.ResponseRecorder
 }
 
 // A buffered is a connection of which a reader has taken the start.
@@ -92,9 +92,9 @@ func (x *proxy) Serve(ctx context.Context, conn net.Conn) {
 	if body, err = io.ReadAll(r.Body); err != nil {
 		return
 	}
-	if answer := x.exchange(r.WithContext(ctx), body); answer != nil {
-		response := *answer.Result()
-		response.Body, response.ContentLength = io.NopCloser(bytes.NewReader(answer.Body.Bytes())), int64(answer.Body.Len())
+	if recorded := x.exchange(r.WithContext(ctx), body); recorded != nil {
+		response := *recorded.Result()
+		response.Body, response.ContentLength = io.NopCloser(bytes.NewReader(recorded.Body.Bytes())), int64(recorded.Body.Len())
 		response.Request, response.Close = r, true
 		response.Write(conn)
 		conn.Close()
@@ -111,7 +111,7 @@ func (x *proxy) exchange(r *http.Request, body []byte) *httptest.ResponseRecorde
 		return nil
 	case op.Fail, op.Throttle:
 		after(op.Response{HasFailed: true})
-		return refusal(verdict)
+		return errorResponse(verdict)
 	default:
 		op.RefuseVerdict(x.gate, verdict, o.Name)
 		after(op.Response{HasFailed: true})
@@ -154,7 +154,7 @@ func (x *proxy) mayRespond(verdict op.Verdict, name op.Name) bool {
 	}
 }
 
-func refusal(verdict op.Verdict) *httptest.ResponseRecorder {
+func errorResponse(verdict op.Verdict) *httptest.ResponseRecorder {
 	w, status := httptest.NewRecorder(), http.StatusServiceUnavailable
 	if verdict == op.Throttle {
 		status = http.StatusTooManyRequests
@@ -168,18 +168,18 @@ func refusal(verdict op.Verdict) *httptest.ResponseRecorder {
 
 // apply passes a request to the handler, unless an earlier one with its key has taken effect.
 func (x *proxy) apply(o op.Operation, key string, r *http.Request, body []byte) (w *httptest.ResponseRecorder, response op.Response) {
-	p, first, fields := x.provider.Load(), new(firstUse), fmt.Sprint(o.HTTP.Params, o.HTTP.Body, o.HTTP.Resource)
+	p, first, fields := x.stub.Load(), new(firstUse), fmt.Sprint(o.HTTP.Params, o.HTTP.Body, o.HTTP.Resource)
 	if o.Kind == op.HTTPWrite && key != "" {
 		stored, _ := p.keys.LoadOrStore([2]string{o.Name.String(), key}, first)
 		first = stored.(*firstUse)
 	}
 	first.Lock()
 	defer first.Unlock()
-	if first.answer != nil {
+	if first.response != nil {
 		if response.Remark = x.name + " knows the idempotency key, and repeats its answer"; first.fields != fields {
 			response.Outcome = op.KeyReused
 		}
-		return first.answer, response
+		return first.response, response
 	}
 	w = httptest.NewRecorder()
 	defer func() {
@@ -194,7 +194,7 @@ func (x *proxy) apply(o op.Operation, key string, r *http.Request, body []byte) 
 	case !hasSucceeded:
 		response.Remark = fmt.Sprintf("%s answers with the status %d", x.name, w.Code)
 	case o.Kind == op.HTTPWrite:
-		first.answer, first.fields = w, fields
+		first.response, first.fields = w, fields
 		response.Rows, response.Outcome = 1, op.Stored
 	}
 	return w, response

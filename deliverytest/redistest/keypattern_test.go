@@ -10,7 +10,7 @@ import (
 
 var byShape = &naming{isWord: regexp.MustCompile(`^[a-z_]{2,}$`).MatchString}
 
-func TestFamily(t *testing.T) {
+func TestKeyPattern(t *testing.T) {
 	for k, want := range map[key]string{
 		{0, "orders"}:                      "orders",
 		{0, "lock:order:17"}:               "lock:order:*",
@@ -24,7 +24,7 @@ func TestFamily(t *testing.T) {
 		{0, "odd:[a], b?\n:\xff\xfe:last"}: "odd:*:last",
 		{0, ""}:                            "*",
 	} {
-		if got := byShape.family(k); got != want {
+		if got := byShape.keyPattern(k); got != want {
 			t.Errorf("%q in database %d has the family %q, want %q", k.name, k.db, got, want)
 		}
 	}
@@ -34,11 +34,11 @@ func TestFamily(t *testing.T) {
 func FuzzKeyPattern(f *testing.F) {
 	seeds := []string{"lock:order:17", "cart:{17}:items", "rate/10.0.0.1/min", "order_lock_17", "seen-6f1c-abcd", "a=b#c@d|e"}
 	fuzztest.Run(f, seeds, func(t *testing.T, name string) {
-		pattern := byShape.family(key{name: name})
+		pattern := byShape.keyPattern(key{name: name})
 		if pattern == "" || strings.ContainsAny(pattern, "0123456789") {
 			t.Errorf("the key pattern is %q", pattern)
 		}
-		if again := byShape.family(key{name: pattern}); again != pattern {
+		if again := byShape.keyPattern(key{name: pattern}); again != pattern {
 			t.Errorf("the key pattern %q has the key pattern %q", pattern, again)
 		}
 	})

@@ -24,8 +24,8 @@ var (
 
 const dividers = `:/|.{}#=@`
 
-// family returns the name of k, with a star for each part that is no word.
-func (n *naming) family(k key) string {
+// keyPattern returns the name of k, with a star for each part that is no word.
+func (n *naming) keyPattern(k key) string {
 	parts := part.FindAllString(k.name, -1)
 	for i, text := range parts {
 		switch {
@@ -36,14 +36,14 @@ func (n *naming) family(k key) string {
 			parts[i] = "*"
 		}
 	}
-	family := stars.ReplaceAllString(strings.Join(parts, ""), "*")
-	if family == "" {
-		family = "*"
+	keyPattern := stars.ReplaceAllString(strings.Join(parts, ""), "*")
+	if keyPattern == "" {
+		keyPattern = "*"
 	}
 	if k.db != 0 {
-		family += "@" + strconv.Itoa(k.db)
+		keyPattern += "@" + strconv.Itoa(k.db)
 	}
-	return family
+	return keyPattern
 }
 
 // leadingWords returns "order_lock_" for "order_lock_17". It suits only the start of a key, since a random token may begin like a word.
