@@ -45,7 +45,9 @@ var _ op.Subscriber = (*client)(nil)
 func (c *client) UnusedSubscriptions() []string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return slices.DeleteFunc(slices.Sorted(maps.Keys(c.fetched)), func(topic string) bool { return c.ends[topic] > 0 || op.IsForFailures(topic) })
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(c.fetched)), func(topic string) bool {
+		return c.ends[topic] > 0 || op.IsForFailures(topic)
+	})
 }
 
 // missing waits until the process reads a topic. A consumer without a group may otherwise start after its message.
@@ -119,7 +121,8 @@ func (c *client) Leave() {
 	defer cancel()
 	for m := range members {
 		request := kmsg.NewPtrLeaveGroupRequest()
-		request.Group, request.Members = m.group, []kmsg.LeaveGroupRequestMember{{MemberID: m.id}}
+		request.Group = m.group
+		request.Members = []kmsg.LeaveGroupRequestMember{{MemberID: m.id}}
 		if m.instance != "" {
 			request.Members[0].InstanceID = &m.instance
 		}

@@ -69,7 +69,8 @@ func (c *client) assignMemberID(x *exchange, request *kmsg.JoinGroupRequest) ([]
 		})
 	}
 	newer := *request
-	if newer.Version = asksForID; request.Version == 0 {
+	newer.Version = asksForID
+	if request.Version == 0 {
 		newer.RebalanceTimeoutMillis = request.SessionTimeoutMillis
 	}
 	probe := &exchange{ctx: x.ctx, request: &newer, header: slices.Clone(x.header), server: x.server}
@@ -125,7 +126,8 @@ func (c *client) commit(x *exchange, request *kmsg.OffsetCommitRequest) ([]byte,
 	for _, t := range request.Topics {
 		for _, p := range t.Partitions {
 			topic := c.nameOf(t.Topic, t.TopicID)
-			switch offsets[topic] = p.Offset; {
+			offsets[topic] = p.Offset
+			switch {
 			case p.Offset <= c.commits[subscription{request.Group, topic}]:
 			case c.hasTestMessage[topic]:
 				isAck = true
@@ -147,7 +149,9 @@ func (c *client) commit(x *exchange, request *kmsg.OffsetCommitRequest) ([]byte,
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		for _, t := range r.Topics {
-			hasFailed := slices.ContainsFunc(t.Partitions, func(p kmsg.OffsetCommitResponseTopicPartition) bool { return p.ErrorCode != 0 })
+			hasFailed := slices.ContainsFunc(t.Partitions, func(p kmsg.OffsetCommitResponseTopicPartition) bool {
+				return p.ErrorCode != 0
+			})
 			if topic := c.nameOf(t.Topic, t.TopicID); !hasFailed {
 				c.commits[subscription{request.Group, topic}] = offsets[topic]
 			}

@@ -25,7 +25,8 @@ func openServer(t *testing.T) op.Server {
 // TestCrashWhileJoining ends a process whose second member waits for the first to join again, as those of kafka-go do.
 func TestCrashWhileJoining(t *testing.T) {
 	const timeouts = 30 * time.Second
-	s, versions := openServer(t), kversion.Stable()
+	s := openServer(t)
+	versions := kversion.Stable()
 	versions.SetMaxKeyVersion(kmsg.JoinGroup.Int16(), 1)
 	join := func(l *op.Link) (*kmsg.JoinGroupResponse, error) {
 		c, err := kgo.NewClient(kgo.SeedBrokers(l.Addr()), kgo.MaxVersions(versions), kgo.RequestRetries(0))
@@ -34,8 +35,11 @@ func TestCrashWhileJoining(t *testing.T) {
 		}
 		defer c.Close()
 		r := kmsg.NewPtrJoinGroupRequest()
-		r.Group, r.ProtocolType, r.Protocols = "g", "consumer", []kmsg.JoinGroupRequestProtocol{{Name: "range"}}
-		r.SessionTimeoutMillis, r.RebalanceTimeoutMillis = int32(timeouts.Milliseconds()), int32(timeouts.Milliseconds())
+		r.Group = "g"
+		r.ProtocolType = "consumer"
+		r.Protocols = []kmsg.JoinGroupRequestProtocol{{Name: "range"}}
+		r.SessionTimeoutMillis = int32(timeouts.Milliseconds())
+		r.RebalanceTimeoutMillis = int32(timeouts.Milliseconds())
 		return r.RequestWith(context.Background(), c)
 	}
 	for began, restarts := time.Now(), 0; restarts < 5; restarts++ {
@@ -51,7 +55,8 @@ func TestCrashWhileJoining(t *testing.T) {
 		l.Cut()
 		l.Wait()
 		l.Client.(*client).Leave()
-		if l.Close(); time.Since(began) >= timeouts {
+		l.Close()
+		if time.Since(began) >= timeouts {
 			t.Fatal("the group has waited for a member that has ended")
 		}
 	}

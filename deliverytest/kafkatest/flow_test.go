@@ -54,7 +54,8 @@ func TestStoppedRecords(t *testing.T) {
 		for _, topic := range []string{"tasks", "events", "tasks"} {
 			producer.Produce(ctx, &kgo.Record{Topic: topic}, results.Promise())
 		}
-		if producer.Flush(ctx); results.Err() != nil {
+		producer.Flush(ctx)
+		if results.Err() != nil {
 			t.Fatal(results.Err())
 		}
 	}

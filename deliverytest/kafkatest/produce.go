@@ -127,9 +127,11 @@ func (c *client) noteStored(response *kmsg.ProduceResponse, publishes []*publish
 				}
 				// An idempotent producer that tries again is told the offsets of its first attempt.
 				if at := (position{topic, offset}); !c.isStored[at] {
-					p.outcome, c.isStored[at] = op.Stored, true
+					p.outcome = op.Stored
+					c.isStored[at] = true
 				}
-				if offset++; !p.isStopped {
+				offset++
+				if !p.isStopped {
 					c.ends[topic] = max(c.ends[topic], offset)
 				}
 			}
@@ -144,7 +146,8 @@ func fakeResponse(x *exchange, request *kmsg.ProduceRequest, code int16) []byte 
 		topic := kmsg.ProduceResponseTopic{Topic: t.Topic, TopicID: t.TopicID}
 		for _, p := range t.Partitions {
 			partition := kmsg.NewProduceResponseTopicPartition()
-			partition.Partition, partition.ErrorCode = p.Partition, code
+			partition.Partition = p.Partition
+			partition.ErrorCode = code
 			topic.Partitions = append(topic.Partitions, partition)
 		}
 		response.Topics = append(response.Topics, topic)

@@ -148,7 +148,8 @@ func forwardAndEdit[R kmsg.Response](x *exchange, f func(R)) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	header, response := x.responseHeader(), x.request.ResponseKind().(R)
+	header := x.responseHeader()
+	response := x.request.ResponseKind().(R)
 	if err := response.ReadFrom(frame[len(header):]); err != nil {
 		return nil, err
 	}
@@ -185,7 +186,10 @@ func (c *client) respond(x *exchange) ([]byte, error) {
 	case *kmsg.CreateTopicsRequest:
 		for i := range request.Topics {
 			t := &request.Topics[i]
-			t.NumPartitions, t.ReplicationFactor, t.ReplicaAssignment, t.Configs = 1, 1, nil, nil
+			t.NumPartitions = 1
+			t.ReplicationFactor = 1
+			t.ReplicaAssignment = nil
+			t.Configs = nil
 		}
 	case *kmsg.JoinGroupRequest:
 		return c.join(x, request)

@@ -49,18 +49,30 @@ type position struct {
 
 func open() (op.Server, error) {
 	s := &server{
-		pipeListener: &pipeListener{conns: make(chan net.Conn), closed: make(chan struct{})},
-		ends:         map[string]int64{}, hasTestMessage: map[string]bool{}, isStored: map[position]bool{},
-		commits: map[subscription]int64{}, topics: map[[16]byte]string{}, isCreated: map[string]bool{},
+		pipeListener:   &pipeListener{conns: make(chan net.Conn), closed: make(chan struct{})},
+		ends:           map[string]int64{},
+		hasTestMessage: map[string]bool{},
+		isStored:       map[position]bool{},
+		commits:        map[subscription]int64{},
+		topics:         map[[16]byte]string{},
+		isCreated:      map[string]bool{},
 	}
 	var err error
-	s.cluster, err = kfake.NewCluster(kfake.NumBrokers(1), kfake.DefaultNumPartitions(1), kfake.GroupMinSessionTimeout(time.Millisecond),
+	s.cluster, err = kfake.NewCluster(
+		kfake.NumBrokers(1),
+		kfake.DefaultNumPartitions(1),
+		kfake.GroupMinSessionTimeout(time.Millisecond),
 		kfake.ListenFn(func(string, string) (net.Listener, error) { return s.pipeListener, nil }))
 	if err != nil {
 		return nil, fmt.Errorf("starting kfake: %w", err)
 	}
-	s.admin, err = kgo.NewClient(kgo.SeedBrokers(s.pipeListener.Addr().String()), kgo.DisableClientMetrics(), kgo.DisableIdempotentWrite(),
-		kgo.MetadataMinAge(10*time.Millisecond), kgo.ProducerLinger(0), kgo.ProduceRequestTimeout(requestTimeout),
+	s.admin, err = kgo.NewClient(
+		kgo.SeedBrokers(s.pipeListener.Addr().String()),
+		kgo.DisableClientMetrics(),
+		kgo.DisableIdempotentWrite(),
+		kgo.MetadataMinAge(10*time.Millisecond),
+		kgo.ProducerLinger(0),
+		kgo.ProduceRequestTimeout(requestTimeout),
 		kgo.Dialer(func(context.Context, string, string) (net.Conn, error) { return s.pipeListener.dial() }))
 	if err != nil {
 		s.cluster.Close()
@@ -70,7 +82,14 @@ func open() (op.Server, error) {
 }
 
 func (s *server) Connect(gate op.Gate, addr *net.TCPAddr) op.Client {
-	return &client{server: s, gate: gate, addr: addr, fetched: map[string]int64{}, members: map[member]bool{}, rebalancing: map[string]bool{}}
+	return &client{
+		server:      s,
+		gate:        gate,
+		addr:        addr,
+		fetched:     map[string]int64{},
+		members:     map[member]bool{},
+		rebalancing: map[string]bool{},
+	}
 }
 
 func (s *server) Close() error {
@@ -85,7 +104,8 @@ func (s *server) createTopics(names []string) error {
 	s.mu.Lock()
 	for _, name := range slices.Compact(slices.Sorted(slices.Values(names))) {
 		if !s.isCreated[name] {
-			request.Topics = append(request.Topics, kmsg.CreateTopicsRequestTopic{Topic: name, NumPartitions: 1, ReplicationFactor: 1})
+			topic := kmsg.CreateTopicsRequestTopic{Topic: name, NumPartitions: 1, ReplicationFactor: 1}
+			request.Topics = append(request.Topics, topic)
 		}
 	}
 	s.mu.Unlock()

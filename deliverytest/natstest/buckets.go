@@ -74,7 +74,8 @@ func valueOf(data []byte) any {
 
 // serverFor returns the server that gets a publish, and the connection to it.
 func (x *connection) serverFor(subject string) (*server, net.Conn) {
-	if x.toBuckets != nil && (bucketOf(subject) != "" || strings.HasPrefix(subject, "$JS.") && strings.Contains(subject, ".KV_")) {
+	isBucketAPI := strings.HasPrefix(subject, "$JS.") && strings.Contains(subject, ".KV_")
+	if x.toBuckets != nil && (bucketOf(subject) != "" || isBucketAPI) {
 		return x.cluster.first, x.toBuckets
 	}
 	return x.server, x.upstream
@@ -86,7 +87,8 @@ func (x *connection) connectToBuckets() (disconnect func(), err error) {
 	if x.cluster.first == x.server {
 		return func() {}, nil
 	}
-	if x.toBuckets, err = x.cluster.first.natsd.InProcessConn(); err != nil {
+	x.toBuckets, err = x.cluster.first.natsd.InProcessConn()
+	if err != nil {
 		return nil, err
 	}
 	ended := make(chan struct{})
@@ -108,7 +110,8 @@ func (x *connection) connectToBuckets() (disconnect func(), err error) {
 
 // mirror passes on to that connection what prepares for answers.
 func (x *connection) mirror(pkt packet) {
-	if x.toBuckets != nil && (pkt.verb == "CONNECT" || pkt.verb == "UNSUB" || pkt.verb == "SUB" && len(pkt.args) > 0 && isInboxFilter(pkt.args[0])) {
+	isInboxSub := pkt.verb == "SUB" && len(pkt.args) > 0 && isInboxFilter(pkt.args[0])
+	if x.toBuckets != nil && (pkt.verb == "CONNECT" || pkt.verb == "UNSUB" || isInboxSub) {
 		x.toBuckets.Write(pkt.raw) // the next request fails if this does
 	}
 }

@@ -112,7 +112,8 @@ func (c *client) readers() (readers []reader, err error) {
 		if err != nil {
 			return nil, err
 		}
-		if i := slices.IndexFunc(streams, func(s natsd.StreamDetail) bool { return s.Name == name.stream }); i >= 0 && info != nil {
+		i := slices.IndexFunc(streams, func(s natsd.StreamDetail) bool { return s.Name == name.stream })
+		if i >= 0 && info != nil {
 			readers = append(readers, reader{info, streams[i].Config.Subjects})
 		}
 	}
@@ -238,7 +239,8 @@ func (c *client) Restart(own int) (lost string, err error) {
 		isItsOwn := c.creators[s.Name] > own
 		c.mu.Unlock()
 		if isItsOwn && s.Config.Storage == natsd.MemoryStorage && !c.isReplicated(s.Name) && !strings.HasPrefix(s.Name, "KV_") {
-			lost, err = lost+", and forgets the stream "+s.Name, errors.Join(err, c.js.DeleteStream(context.Background(), s.Name))
+			lost += ", and forgets the stream " + s.Name
+			err = errors.Join(err, c.js.DeleteStream(context.Background(), s.Name))
 		}
 	}
 	c.mu.Lock()

@@ -36,7 +36,8 @@ const streamWord, consumerWord, countWord, sequenceWord = 0, 1, 2, 3
 
 // parseAckSubject returns nil if the subject has an unknown form. The newer one has a domain and an account before the stream.
 func parseAckSubject(subject string) (prefix string, r ackSubject) {
-	words, start := strings.Split(subject, "."), 2
+	words := strings.Split(subject, ".")
+	start := 2
 	if len(words) >= 11 {
 		start = 4
 	} else if len(words) != 9 {
@@ -97,7 +98,9 @@ func (c *cluster) number(who identity, at position) uint64 {
 		if c.isShown[at] {
 			at.sequence = c.last[at.stream] + 1
 		}
-		c.numbers[who], c.isShown[at], c.last[at.stream] = at.sequence, true, max(c.last[at.stream], at.sequence)
+		c.numbers[who] = at.sequence
+		c.isShown[at] = true
+		c.last[at.stream] = max(c.last[at.stream], at.sequence)
 	}
 	return c.numbers[who]
 }

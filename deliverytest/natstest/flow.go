@@ -42,7 +42,8 @@ type first struct {
 func (x *connection) checkStoppable(pkt packet) error {
 	for name := range pkt.headers() {
 		if strings.HasPrefix(name, "Nats-Expected-Last-") {
-			x.gate.Refuse("StopAt cannot stop the publish to " + pkt.args[0] + ", since its header " + name + " depends on what the stream holds")
+			x.gate.Refuse("StopAt cannot stop the publish to " + pkt.args[0] +
+				", since its header " + name + " depends on what the stream holds")
 			return errors.ErrUnsupported
 		}
 	}
@@ -51,7 +52,8 @@ func (x *connection) checkStoppable(pkt packet) error {
 
 // rejects reports whether a stream refuses o, whatever it holds.
 func rejects(stream *natsd.StreamDetail, pkt packet) bool {
-	expected, limit := pkt.headers().Get(jetstream.ExpectedStreamHeader), int(stream.Config.MaxMsgSize)
+	expected := pkt.headers().Get(jetstream.ExpectedStreamHeader)
+	limit := int(stream.Config.MaxMsgSize)
 	return expected != "" && expected != stream.Name || limit > 0 && len(pkt.header)+len(pkt.body) > limit
 }
 
@@ -99,7 +101,8 @@ var _ op.SelfConsumer = (*client)(nil)
 func (c *client) OwnTopics() []string {
 	streams, _ := c.streams() // the run has its error already
 	c.mu.Lock()
-	subjects, isSelfSubscribed := slices.Collect(maps.Keys(c.published)), maps.Clone(c.isSelfSubscribed)
+	subjects := slices.Collect(maps.Keys(c.published))
+	isSelfSubscribed := maps.Clone(c.isSelfSubscribed)
 	c.mu.Unlock()
 	return slices.DeleteFunc(subjects, func(subject string) bool {
 		isRead := func(s natsd.StreamDetail) bool {

@@ -28,7 +28,8 @@ func (g stopper) Before(op.Operation) (op.Verdict, op.After) {
 }
 
 func TestStoppedPublishes(t *testing.T) {
-	s, g := must(open()), stopper{outcomes: make(chan op.Outcome, 1), refusals: make(chan string, 1)}
+	s := must(open())
+	g := stopper{outcomes: make(chan op.Outcome, 1), refusals: make(chan string, 1)}
 	defer s.Close()
 	l := must(op.Listen(s, g))
 	defer l.Close()

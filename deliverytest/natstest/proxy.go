@@ -143,7 +143,8 @@ const (
 func (x *connection) carryRequests() {
 	for from := bufio.NewReader(x.conn); ; {
 		pkt, err := readPacket(from)
-		if x.mirror(pkt); pkt.verb == "PUB" && len(pkt.args) > 1 {
+		x.mirror(pkt)
+		if pkt.verb == "PUB" && len(pkt.args) > 1 {
 			x.noteInbox(pkt.args[1])
 		}
 		x.follow(pkt)
@@ -298,7 +299,8 @@ func (x *connection) deliver(pkt packet) packet {
 
 // noteMessage records a message from the server that is not the response to a publish.
 func (x *connection) noteMessage(pkt packet) {
-	subject, reply := pkt.args[0], strings.Join(pkt.args[min(2, len(pkt.args)):], "")
+	subject := pkt.args[0]
+	reply := strings.Join(pkt.args[min(2, len(pkt.args)):], "")
 	switch {
 	case strings.HasPrefix(reply, ackPrefix):
 		x.gate.Note("is delivered a message to " + subject)

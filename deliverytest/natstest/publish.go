@@ -55,7 +55,8 @@ func (pkt packet) message() op.Message {
 }
 
 func (x *connection) publish(pkt packet) error {
-	subject, reply := pkt.args[0], strings.Join(pkt.args[1:], "")
+	subject := pkt.args[0]
+	reply := strings.Join(pkt.args[1:], "")
 	s, _ := x.serverFor(subject)
 	streams, err := s.streams()
 	if err != nil {
@@ -78,7 +79,8 @@ func (x *connection) publish(pkt packet) error {
 	case stream.Config.Storage == natsd.MemoryStorage && !s.isReplicated(stream.Name):
 		risk = op.Transient
 	}
-	m, success := pkt.message(), op.Stored
+	m := pkt.message()
+	success := op.Stored
 	isStopped := bucketOf(subject) == "" && op.Stops(x.gate, subject)
 	if isStopped && stream != nil {
 		if err := x.checkStoppable(pkt); err != nil {
@@ -95,7 +97,8 @@ func (x *connection) publish(pkt packet) error {
 		success = op.Forwarded
 	}
 	if id := pkt.headers().Get(jetstream.MsgIDHeader); stream != nil && id != "" {
-		if m.IsDeduplicated = !s.remember(streamID{stream.Name, id}, stream.Config.Duplicates); !m.IsDeduplicated {
+		m.IsDeduplicated = !s.remember(streamID{stream.Name, id}, stream.Config.Duplicates)
+		if !m.IsDeduplicated {
 			x.gate.Note("publishes after a wait that outlasts the duplicate window of the stream " + stream.Name)
 			pkt.renameHeader(jetstream.MsgIDHeader, hiddenID)
 		}
@@ -188,7 +191,8 @@ func (s *server) hasConsumer(stream *natsd.StreamDetail, subject string) bool {
 		return false
 	}
 	for name := range handle.ConsumerNames(ctx).Name() {
-		if info, _ := s.describe(consumer{stream.Name, name}); info != nil && (reader{info, stream.Config.Subjects}).takes(subject) {
+		info, _ := s.describe(consumer{stream.Name, name})
+		if info != nil && (reader{info, stream.Config.Subjects}).takes(subject) {
 			return true
 		}
 	}

@@ -44,10 +44,17 @@ type server struct {
 
 func open() (_ op.Server, err error) {
 	s := &server{
-		testSequences: map[string]uint64{}, published: map[string]bool{}, inboxes: map[string]bool{}, replicated: map[string]bool{},
-		sent: map[content]bool{}, realAckSubjects: map[string]string{}, windows: map[streamID]time.Duration{}, flow: newFlow(),
+		testSequences:   map[string]uint64{},
+		published:       map[string]bool{},
+		inboxes:         map[string]bool{},
+		replicated:      map[string]bool{},
+		sent:            map[content]bool{},
+		realAckSubjects: map[string]string{},
+		windows:         map[streamID]time.Duration{},
+		flow:            newFlow(),
 	}
-	if s.dir, err = scratch.New(os.TempDir(), "nats"); err != nil {
+	s.dir, err = scratch.New(os.TempDir(), "nats")
+	if err != nil {
 		return nil, err
 	}
 	defer func() {
@@ -57,16 +64,24 @@ func open() (_ op.Server, err error) {
 	}()
 	const anySize = 1 << 50 // a stream may reserve more than this machine has
 	s.natsd, err = natsd.NewServer(&natsd.Options{
-		DontListen: true, NoSigs: true, NoLog: true, PingInterval: time.Hour, // a step that is held also holds the client's answers
-		JetStream: true, StoreDir: s.dir.Path, JetStreamMaxMemory: anySize, JetStreamMaxStore: anySize,
+		DontListen:         true,
+		NoSigs:             true,
+		NoLog:              true,
+		PingInterval:       time.Hour, // a step that is held also holds the client's answers
+		JetStream:          true,
+		StoreDir:           s.dir.Path,
+		JetStreamMaxMemory: anySize,
+		JetStreamMaxStore:  anySize,
 	})
 	if err != nil {
 		return nil, err
 	}
-	if s.natsd.Start(); !s.natsd.ReadyForConnections(requestTimeout) {
+	s.natsd.Start()
+	if !s.natsd.ReadyForConnections(requestTimeout) {
 		return nil, errors.New("it does not get ready")
 	}
-	if s.admin, err = nats.Connect("", nats.InProcessServer(s.natsd), nats.Timeout(requestTimeout)); err != nil {
+	s.admin, err = nats.Connect("", nats.InProcessServer(s.natsd), nats.Timeout(requestTimeout))
+	if err != nil {
 		return nil, err
 	}
 	s.js, err = jetstream.New(s.admin, jetstream.WithDefaultTimeout(requestTimeout))
@@ -75,8 +90,14 @@ func open() (_ op.Server, err error) {
 
 func (s *server) Connect(gate op.Gate, _ *net.TCPAddr) op.Client {
 	return &client{
-		server: s, gate: gate, cluster: newCluster(s),
-		pulls: map[consumer]bool{}, pushes: map[consumer]string{}, subscriptions: map[subscription]string{}, held: map[string]bool{}, creators: map[string]int{},
+		server:        s,
+		gate:          gate,
+		cluster:       newCluster(s),
+		pulls:         map[consumer]bool{},
+		pushes:        map[consumer]string{},
+		subscriptions: map[subscription]string{},
+		held:          map[string]bool{},
+		creators:      map[string]int{},
 	}
 }
 

@@ -46,13 +46,17 @@ func (c *client) UnusedSubscriptions() []string {
 	readers, _ := c.readers() // Unsettled reports any error
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	pushed, used := slices.Collect(maps.Values(c.pushes)), slices.Concat(slices.Collect(maps.Keys(c.testSequences)), slices.Collect(maps.Keys(c.published)))
-	filters := slices.DeleteFunc(slices.Collect(maps.Values(c.subscriptions)), func(f string) bool { return isInboxFilter(f) || slices.Contains(pushed, f) })
+	pushed := slices.Collect(maps.Values(c.pushes))
+	used := slices.Concat(slices.Collect(maps.Keys(c.testSequences)), slices.Collect(maps.Keys(c.published)))
+	filters := slices.DeleteFunc(slices.Collect(maps.Values(c.subscriptions)), func(f string) bool {
+		return isInboxFilter(f) || slices.Contains(pushed, f)
+	})
 	for _, r := range readers {
 		filters = append(filters, r.filters()...)
 	}
 	slices.Sort(filters)
 	return slices.DeleteFunc(slices.Compact(filters), func(f string) bool {
-		return strings.HasPrefix(f, "$") || op.IsForFailures(f) || slices.ContainsFunc(used, func(subject string) bool { return matches(subject, f) })
+		return strings.HasPrefix(f, "$") || op.IsForFailures(f) ||
+			slices.ContainsFunc(used, func(subject string) bool { return matches(subject, f) })
 	})
 }

@@ -31,7 +31,8 @@ func must[T any](v T, err error) T {
 }
 
 func TestSubjects(t *testing.T) {
-	s, messages := must(open()), make(recorder, 10)
+	s := must(open())
+	messages := make(recorder, 10)
 	defer s.Close()
 	l := must(op.Listen(s, messages))
 	defer l.Close()

@@ -54,7 +54,13 @@ func (x *connection) refuse(what string) error {
 }
 
 func (c *client) Serve(ctx context.Context, conn net.Conn) {
-	x := &connection{client: c, conn: conn, from: bufio.NewReader(conn), responsesEnded: make(chan struct{}), channels: map[uint16]*channel{}}
+	x := &connection{
+		client:         c,
+		conn:           conn,
+		from:           bufio.NewReader(conn),
+		responsesEnded: make(chan struct{}),
+		channels:       map[uint16]*channel{},
+	}
 	greeting := make([]byte, 8)
 	if _, err := io.ReadFull(x.from, greeting); err != nil {
 		return
@@ -63,7 +69,8 @@ func (c *client) Serve(ctx context.Context, conn net.Conn) {
 		return
 	}
 	var err error
-	if x.upstream, err = net.DialTimeout("tcp", c.address(), 30*time.Second); err != nil {
+	x.upstream, err = net.DialTimeout("tcp", c.address(), 30*time.Second)
+	if err != nil {
 		c.gate.Refuse("the proxy cannot reach RabbitMQ: " + err.Error())
 		return
 	}
@@ -144,11 +151,13 @@ func (x *connection) channel(id uint16) *channel {
 func (x *connection) forget(id uint16) {
 	ch := x.channel(id)
 	if n := len(ch.unacked); n > 0 {
-		x.unacked, x.hasFailed = x.unacked-n, true
+		x.unacked -= n
+		x.hasFailed = true
 		x.expect(n)
 	}
 	clear(ch.unacked)
-	if ch.isClosing = true; ch.publish != nil {
+	ch.isClosing = true
+	if ch.publish != nil {
 		close(ch.publish.confirmed)
 		ch.publish = nil
 	}
@@ -183,7 +192,8 @@ func (x *connection) carryResponses() {
 // translate returns what the client gets for a frame of the broker, if anything, and a line for the story.
 // The caller holds server.mu.
 func (x *connection) translate(f frame) (response *frame, note string) {
-	ch, d := x.channel(f.channel), &decoder{rest: f.payload}
+	ch := x.channel(f.channel)
+	d := &decoder{rest: f.payload}
 	replace := func(payload fields) *frame { return &frame{f.kind, f.channel, payload} }
 	switch {
 	case f.kind == heartbeatFrame:
@@ -204,7 +214,8 @@ func (x *connection) translate(f frame) (response *frame, note string) {
 	switch m := method(d.number(4)); m {
 	case channelClose, connectionClose:
 		x.forget(f.channel)
-		code, text := d.bytes(2), x.shown(d.shortString())
+		code := d.bytes(2)
+		text := x.shown(d.shortString())
 		return replace(call(m).raw(code).shortString(text).raw(d.rest)), "RabbitMQ answers: " + text
 	case channelCloseOk:
 		x.forget(f.channel)
@@ -213,7 +224,8 @@ func (x *connection) translate(f frame) (response *frame, note string) {
 			f.payload = call(m).shortString(x.shown(d.shortString())).raw(d.rest)
 		}
 		if ch.isBinding {
-			ch.declared, ch.isBinding = &f, false
+			ch.declared = &f
+			ch.isBinding = false
 			return nil, ""
 		}
 	case exchangeBindOk, queueBindOk:
@@ -222,7 +234,10 @@ func (x *connection) translate(f frame) (response *frame, note string) {
 			return declared, ""
 		}
 	case basicDeliver:
-		name, tag, isAgain, exchange := d.shortString(), d.number(8), d.octet(), x.shown(d.shortString())
+		name := d.shortString()
+		tag := d.number(8)
+		isAgain := d.octet()
+		exchange := x.shown(d.shortString())
 		x.expect(-1)
 		if q := x.queues[ch.consumers[name].queue]; q != nil {
 			q.hasDelivered = true

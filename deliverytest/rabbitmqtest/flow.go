@@ -20,7 +20,8 @@ func (s *server) destinations(r route) []string {
 		if len(names) > 0 || !hasAlternate {
 			return names
 		}
-		tried[r.exchange], r.exchange = true, alternate
+		tried[r.exchange] = true
+		r.exchange = alternate
 	}
 	return nil
 }

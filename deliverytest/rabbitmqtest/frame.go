@@ -71,7 +71,8 @@ func readFrame(from *bufio.Reader) (frame, error) {
 	if err != nil {
 		return frame{}, err
 	}
-	f, size := frame{kind: head[0], channel: binary.BigEndian.Uint16(head[1:])}, binary.BigEndian.Uint32(head[3:])
+	f := frame{kind: head[0], channel: binary.BigEndian.Uint16(head[1:])}
+	size := binary.BigEndian.Uint32(head[3:])
 	if size > 1<<28 {
 		return f, errors.New("invalid size of a frame")
 	}
@@ -114,7 +115,8 @@ type decoder struct {
 
 func (d *decoder) bytes(n int) []byte {
 	if n < 0 || n > len(d.rest) {
-		d.rest, d.err = nil, errors.New("a frame is too short")
+		d.rest = nil
+		d.err = errors.New("a frame is too short")
 		return nil
 	}
 	b := d.rest[:n:n]
@@ -265,7 +267,8 @@ func decodeHeader(payload []byte) (header, error) {
 	}
 	h.contentType = text(hasContentType)
 	text(hasEncoding)
-	if h.before = payload[:len(payload)-len(d.rest)]; h.flags&hasHeaders != 0 {
+	h.before = payload[:len(payload)-len(d.rest)]
+	if h.flags&hasHeaders != 0 {
 		h.headers = d.table()
 	}
 	h.after = d.rest
@@ -273,8 +276,10 @@ func decodeHeader(payload []byte) (header, error) {
 	if h.flags&hasPriority != 0 {
 		d.octet()
 	}
-	h.correlationID, h.replyTo = text(hasCorrelationID), text(hasReplyTo)
-	h.expiration, h.messageID = text(hasExpiration), text(hasMessageID)
+	h.correlationID = text(hasCorrelationID)
+	h.replyTo = text(hasReplyTo)
+	h.expiration = text(hasExpiration)
+	h.messageID = text(hasMessageID)
 	if h.flags&hasTimestamp != 0 {
 		d.bytes(8)
 	}

@@ -98,7 +98,8 @@ func mergeDeaths(deaths table) (merged table) {
 		if i < 0 {
 			merged = append(merged, death)
 		} else {
-			merged[i].nested = merged[i].nested.with(entry{name: "count", kind: 'l', value: fields{}.longLong(count(merged[i]) + count(death))})
+			sum := fields{}.longLong(count(merged[i]) + count(death))
+			merged[i].nested = merged[i].nested.with(entry{name: "count", kind: 'l', value: sum})
 		}
 	}
 	return merged

@@ -44,14 +44,19 @@ type publish struct {
 func (x *connection) publish(r request) error {
 	const mandatory = 1
 	r.bytes(2)
-	p := &publish{route: route{r.shortString(), r.shortString()}, isMandatory: r.octet()&mandatory != 0, confirmed: make(chan struct{})}
+	p := &publish{
+		route:       route{r.shortString(), r.shortString()},
+		isMandatory: r.octet()&mandatory != 0,
+		confirmed:   make(chan struct{}),
+	}
 	exchange := x.exchangeFor(r, p.exchange)
 	h, body, content, err := x.readContent(r.channel)
 	if err != nil || r.err != nil {
 		return err
 	}
 	x.mu.Lock()
-	ch, risk := x.channel(r.channel), op.NoRisk
+	ch := x.channel(r.channel)
+	risk := op.NoRisk
 	switch q := x.queues[p.key]; {
 	case !ch.wantsConfirms:
 		risk = op.Unconfirmed
@@ -61,7 +66,8 @@ func (x *connection) publish(r request) error {
 	if q := x.queues[h.replyTo]; q != nil {
 		q.isForReplies = true
 	}
-	x.hasExpiring, x.published[p.route] = x.hasExpiring || h.expiration != "", true
+	x.hasExpiring = x.hasExpiring || h.expiration != ""
+	x.published[p.route] = true
 	x.mu.Unlock()
 
 	var after op.After
@@ -85,14 +91,16 @@ func (x *connection) publish(r request) error {
 	case op.Pass:
 		x.mu.Lock()
 		if isStopped && x.hasExchange(p.exchange) {
-			exchange, p.wouldBeTaken = x.prefix+anchor, len(x.destinations(p.route)) > 0
+			exchange = x.prefix + anchor
+			p.wouldBeTaken = len(x.destinations(p.route)) > 0
 		}
 		x.mu.Unlock()
 	default:
 		op.RefuseVerdict(x.gate, p.verdict, p.name)
 		return errRefused
 	}
-	frames := append([]frame{call(basicPublish).short(0).shortString(exchange).shortString(p.key).octet(mandatory).on(r.channel)}, content...)
+	payload := call(basicPublish).short(0).shortString(exchange).shortString(p.key).octet(mandatory)
+	frames := append([]frame{payload.on(r.channel)}, content...)
 	x.mu.Lock()
 	if ch.isClosing {
 		x.mu.Unlock()
@@ -102,7 +110,9 @@ func (x *connection) publish(r request) error {
 		const noResponse = 1
 		frames = append([]frame{call(confirmSelect).octet(noResponse).on(r.channel)}, frames...)
 	}
-	if ch.isConfirming, ch.publish = true, p; ch.wantsConfirms {
+	ch.isConfirming = true
+	ch.publish = p
+	if ch.wantsConfirms {
 		ch.count++
 		p.tag = ch.count
 	}
@@ -170,9 +180,11 @@ func (c *confirms) noteResponse(m method, channel uint16) *frame {
 		f := call(m).short(noRoute).shortString("NO_ROUTE").shortString(p.exchange).shortString(p.key).on(channel)
 		return &f
 	case m == basicReturn:
-		p.isReturned, c.hidesContent = true, true
+		p.isReturned = true
+		c.hidesContent = true
 	default:
-		c.publish, p.confirmation = nil, m
+		c.publish = nil
+		p.confirmation = m
 		close(p.confirmed)
 	}
 	return nil

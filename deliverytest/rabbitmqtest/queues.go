@@ -137,7 +137,8 @@ func (s *server) DeadLetters() (int, error) {
 	})
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.dead += found; found > 0 {
+	s.dead += found
+	if found > 0 {
 		s.expect(-found)
 	}
 	return s.dead, err
@@ -226,7 +227,8 @@ func (c *client) send(m Message, body string) (missing string, err error) {
 		return nil
 	})
 	if isNotFound(err) {
-		missing, err = "declare the exchange "+m.Exchange, nil
+		missing = "declare the exchange " + m.Exchange
+		err = nil
 	} else if err != nil {
 		return "", fmt.Errorf("publishing to %s: %w", topicOf(m.Exchange, m.Key), err)
 	}
@@ -246,7 +248,8 @@ func topicOf(exchange, key string) string {
 func (c *client) Unacknowledged() (string, error) {
 	const unacked = "acknowledge its message"
 	c.mu.Lock()
-	holds, isAway := c.unacked > 0, c.hasTestMessage && len(c.consumed) == 0
+	holds := c.unacked > 0
+	isAway := c.hasTestMessage && len(c.consumed) == 0
 	c.mu.Unlock()
 	switch {
 	case holds:

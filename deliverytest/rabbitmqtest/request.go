@@ -70,19 +70,27 @@ func (x *connection) rename(r request, f frame) []frame {
 	case confirmSelect:
 		x.mu.Lock()
 		defer x.mu.Unlock()
-		x.channel(r.channel).isConfirming, x.channel(r.channel).wantsConfirms = true, true
+		x.channel(r.channel).isConfirming = true
+		x.channel(r.channel).wantsConfirms = true
 	case exchangeDeclare:
 		return x.declareExchange(r)
 	case exchangeDelete:
 		return one(start().shortString(x.exchangeFor(r, r.shortString())).raw(r.rest))
 	case exchangeBind, exchangeUnbind:
-		payload, target, source, key := start(), r.shortString(), r.shortString(), r.shortString()
+		payload := start()
+		target := r.shortString()
+		source := r.shortString()
+		key := r.shortString()
 		x.setBinding(binding{route{source, key}, target, true}, r.method == exchangeBind)
-		return one(payload.shortString(x.exchangeFor(r, target)).shortString(x.exchangeFor(r, source)).shortString(key).raw(r.rest))
+		return one(payload.shortString(x.exchangeFor(r, target)).shortString(x.exchangeFor(r, source)).
+			shortString(key).raw(r.rest))
 	case queueDeclare:
 		return x.declareQueue(r)
 	case queueBind, queueUnbind:
-		payload, name, exchange, key := start(), x.queueName(r), r.shortString(), r.shortString()
+		payload := start()
+		name := x.queueName(r)
+		exchange := r.shortString()
+		key := r.shortString()
 		x.editQueue(name, func(*queue) {})
 		x.setBinding(binding{route{exchange, key}, name, false}, r.method == queueBind)
 		return one(payload.shortString(x.queueFor(r, name)).shortString(x.exchangeFor(r, exchange)).shortString(key).raw(r.rest))
@@ -90,17 +98,22 @@ func (x *connection) rename(r request, f frame) []frame {
 		return one(start().shortString(x.queueFor(r, x.queueName(r))).raw(r.rest))
 	case basicConsume:
 		const noAck = 2
-		payload, name, tag, bits := start(), x.queueName(r), cmp.Or(r.shortString(), randomName()), r.octet()
+		payload := start()
+		name := x.queueName(r)
+		tag := cmp.Or(r.shortString(), randomName())
+		bits := r.octet()
 		if name == "amq.rabbitmq.reply-to" {
 			r.err = errors.New("direct reply-to is not supported")
 			return nil
 		}
 		x.editQueue(name, func(q *queue) {
-			q.isConsumed, x.consumed[name] = true, true
+			q.isConsumed = true
+			x.consumed[name] = true
 			x.channel(r.channel).consumers[tag] = consumer{name, bits&noAck == 0}
 		})
 		return one(payload.shortString(x.queueFor(r, name)).shortString(tag).octet(bits).raw(r.rest))
-	case connectionTuneOk, connectionClose, connectionCloseOk, channelFlow, channelFlowOk, channelClose, channelCloseOk, basicQos, basicCancel, basicCancelOk:
+	case connectionTuneOk, connectionClose, connectionCloseOk, channelFlow, channelFlowOk,
+		channelClose, channelCloseOk, basicQos, basicCancel, basicCancelOk:
 	default:
 		r.err = fmt.Errorf("the method %d of class %d is not supported", r.method&0xffff, r.method>>16)
 	}
@@ -166,8 +179,12 @@ func (x *connection) thenBind(r request, bits byte, declaration, binding fields)
 
 func (x *connection) declareExchange(r request) []frame {
 	const autoDelete = 4
-	reserved, given, kind, bits := r.bytes(2), r.shortString(), r.shortString(), r.octet()
-	name, args := x.exchangeFor(r, given), r.table()
+	reserved := r.bytes(2)
+	given := r.shortString()
+	kind := r.shortString()
+	bits := r.octet()
+	name := x.exchangeFor(r, given)
+	args := r.table()
 	if bits&passive == 0 {
 		x.mu.Lock()
 		x.kinds[given] = kind
@@ -177,22 +194,29 @@ func (x *connection) declareExchange(r request) []frame {
 		x.mu.Unlock()
 	}
 	return x.thenBind(r, bits,
-		call(exchangeDeclare).raw(reserved).shortString(name).shortString(kind).octet(bits|autoDelete).table(x.confineExchange(r, args, alternateExchange)),
+		call(exchangeDeclare).raw(reserved).shortString(name).shortString(kind).octet(bits|autoDelete).
+			table(x.confineExchange(r, args, alternateExchange)),
 		call(exchangeBind).short(0).shortString(x.prefix+anchor).shortString(name).shortString(""))
 }
 
 func (x *connection) declareQueue(r request) []frame {
 	const exclusive, autoDelete = 4, 8
-	reserved, given, bits, args := r.bytes(2), r.shortString(), r.octet(), r.table()
+	reserved := r.bytes(2)
+	given := r.shortString()
+	bits := r.octet()
+	args := r.table()
 	name := cmp.Or(given, "generated-"+randomName())
 	if string(args.get("x-queue-type")) == "stream" {
 		r.err = errors.New("stream queues are not supported")
 	}
 	x.editQueue(name, func(q *queue) {
-		if x.channel(r.channel).lastQueue = name; bits&passive != 0 {
+		x.channel(r.channel).lastQueue = name
+		if bits&passive != 0 {
 			return
 		}
-		q.isDurable, q.isNameless, q.isPrivate = bits&durable != 0, given == "", given == "" || bits&exclusive != 0
+		q.isDurable = bits&durable != 0
+		q.isNameless = given == ""
+		q.isPrivate = given == "" || bits&exclusive != 0
 		q.isQuorum = string(args.get("x-queue-type")) == "quorum"
 		if limit := args.get("x-delivery-limit"); q.isQuorum && limit == nil {
 			q.limit = 20 + 1 // the default since version 4
@@ -208,7 +232,8 @@ func (x *connection) declareQueue(r request) []frame {
 	if bits&exclusive != 0 { // the test could not look at it; newer brokers want all others to be durable
 		bits = bits&^exclusive | autoDelete | durable
 	}
-	args = x.confineExchange(r, args, deadLetterExchange).with(entry{name: "x-expires", kind: 'I', value: fields{}.long(uint32(expiry.Milliseconds()))})
+	args = x.confineExchange(r, args, deadLetterExchange)
+	args = args.with(entry{name: "x-expires", kind: 'I', value: fields{}.long(uint32(expiry.Milliseconds()))})
 	real := x.queueFor(r, name)
 	return x.thenBind(r, bits,
 		call(queueDeclare).raw(reserved).shortString(real).octet(bits).table(args),
@@ -217,10 +242,13 @@ func (x *connection) declareQueue(r request) []frame {
 
 // acknowledge passes on an acknowledgement or a rejection, which is f.
 func (x *connection) acknowledge(r request, f frame) error {
-	tag, bits := r.number(8), r.octet()
-	isMultiple, requeues := bits&1 != 0, r.method == basicNack && bits&2 != 0
+	tag := r.number(8)
+	bits := r.octet()
+	isMultiple := bits&1 != 0
+	requeues := r.method == basicNack && bits&2 != 0
 	if r.method == basicReject {
-		isMultiple, requeues = false, bits&1 != 0
+		isMultiple = false
+		requeues = bits&1 != 0
 	}
 	text := "rejects the message"
 	if r.method == basicAck {
@@ -232,7 +260,8 @@ func (x *connection) acknowledge(r request, f frame) error {
 		return net.ErrClosed
 	}
 	x.mu.Lock()
-	ch, limit := x.channel(r.channel), 0
+	ch := x.channel(r.channel)
+	limit := 0
 	for t, name := range ch.unacked {
 		if t != tag && !(isMultiple && (t < tag || tag == 0)) {
 			continue

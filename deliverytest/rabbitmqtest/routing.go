@@ -24,7 +24,8 @@ type topology struct {
 func (s *server) setBinding(b binding, exists bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.bindings[b] = true; !exists {
+	s.bindings[b] = true
+	if !exists {
 		delete(s.bindings, b)
 	}
 }

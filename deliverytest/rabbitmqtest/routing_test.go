@@ -25,7 +25,8 @@ func TestUnusedSubscriptions(t *testing.T) {
 	}
 	c := s.Connect(nil, nil).(*client)
 	for name, q := range s.queues {
-		q.isConsumed, c.consumed[name] = true, true
+		q.isConsumed = true
+		c.consumed[name] = true
 	}
 	if got := c.UnusedSubscriptions(); !slices.Equal(got, []string{"amq.topic:price.*", "debits"}) {
 		t.Errorf("got %q", got)
@@ -39,7 +40,8 @@ func FuzzTopicPattern(f *testing.F) {
 	fuzztest.Run(f, seeds, func(t *testing.T, input string) {
 		pattern, key, _ := strings.Cut(strings.ToValidUTF8(input, "?"), " ")
 		// In the expression and in its subject, each word ends with a dot. An empty key has no word.
-		expression, subject := "", ""
+		expression := ""
+		subject := ""
 		if key != "" {
 			subject = key + "."
 		}

@@ -45,7 +45,12 @@ const (
 
 // builtIn holds the type of each exchange that a broker has from the start.
 var builtIn = map[string]string{
-	"": "direct", "amq.direct": "direct", "amq.fanout": "fanout", "amq.topic": "topic", "amq.headers": "headers", "amq.match": "headers",
+	"":            "direct",
+	"amq.direct":  "direct",
+	"amq.fanout":  "fanout",
+	"amq.topic":   "topic",
+	"amq.headers": "headers",
+	"amq.match":   "headers",
 }
 
 // A server is the part of the broker that one run has.
@@ -84,10 +89,18 @@ func open() (op.Server, error) {
 	if err != nil || uri.Scheme != "amqp" { // the error may quote the password
 		return nil, errors.New(variable + " must have the form amqp://USER:PASSWORD@HOST:PORT/VHOST, without TLS")
 	}
-	s := &server{uri: uri, prefix: "deliverytest_" + randomName() + ".", renewed: make(chan struct{}), hasBuiltIn: map[string]bool{}, queues: map[string]*queue{}}
+	s := &server{
+		uri:        uri,
+		prefix:     "deliverytest_" + randomName() + ".",
+		renewed:    make(chan struct{}),
+		hasBuiltIn: map[string]bool{},
+		queues:     map[string]*queue{},
+	}
 	s.topology = topology{map[string]string{}, map[binding]bool{}}
-	s.published, s.alternates = map[route]bool{}, map[string]string{}
-	if s.conn, err = amqp.Dial(address); err != nil {
+	s.published = map[route]bool{}
+	s.alternates = map[string]string{}
+	s.conn, err = amqp.Dial(address)
+	if err != nil {
 		return nil, fmt.Errorf("cannot connect to RabbitMQ at %s: %w", s.address(), err)
 	}
 	name := s.prefix + anchor
@@ -159,7 +172,8 @@ func (s *server) do(f func(*amqp.Channel) error) error {
 		if err != nil {
 			return err
 		}
-		s.admin, s.returns = ch, ch.NotifyReturn(make(chan amqp.Return, 1))
+		s.admin = ch
+		s.returns = ch.NotifyReturn(make(chan amqp.Return, 1))
 		if err := ch.Confirm(false); err != nil {
 			return err
 		}
@@ -185,7 +199,8 @@ func (s *server) exchange(name string) (string, error) {
 		if s.hasBuiltIn[name] {
 			return nil
 		}
-		if err := ch.ExchangeDeclare(real, builtIn[name], name != "", true, false, false, amqp.Table{alternateExchange: s.prefix + anchor}); err != nil {
+		args := amqp.Table{alternateExchange: s.prefix + anchor}
+		if err := ch.ExchangeDeclare(real, builtIn[name], name != "", true, false, false, args); err != nil {
 			return err
 		}
 		s.hasBuiltIn[name] = true

@@ -30,7 +30,8 @@ func dial(network, address string) (*conn, error) {
 	c := &conn{socket: socket, values: make(chan value)}
 	go func() {
 		defer close(c.values)
-		from, pass := bufio.NewReader(socket), func(v value) { c.values <- v }
+		from := bufio.NewReader(socket)
+		pass := func(v value) { c.values <- v }
 		for v, err := readValue(from, pass); err == nil; v, err = readValue(from, pass) {
 			pass(v)
 		}
@@ -120,6 +121,7 @@ func (c *conn) askAll(words ...string) (values []value, err error) {
 }
 
 func (c *conn) takePushes() (pushes []value) {
-	pushes, c.pushes = c.pushes, nil
+	pushes = c.pushes
+	c.pushes = nil
 	return pushes
 }

@@ -55,8 +55,11 @@ type content struct {
 func contentsOf(keys []key, replies []value, sent time.Time) (map[key]content, error) {
 	contents := map[key]content{}
 	for _, k := range keys {
-		selected, tried, rest := replies[0], replies[1:], replies[1+len(readers):]
-		left, typeName := rest[0].text, rest[1].text
+		selected := replies[0]
+		tried := replies[1:]
+		rest := replies[1+len(readers):]
+		left := rest[0].text
+		typeName := rest[1].text
 		replies = rest[2:]
 		data := tried[slices.IndexFunc(readers, func(r reader) bool { return r.typeName == typeName || r.typeName == "" })]
 		for _, needed := range []value{selected, data} {

@@ -55,7 +55,8 @@ func (g *gate) Before(o op.Operation) (op.Verdict, op.After) {
 	return verdict, func(response op.Response) op.Verdict {
 		g.mu.Lock()
 		defer g.mu.Unlock()
-		g.operations, g.responses = append(g.operations, o), append(g.responses, response)
+		g.operations = append(g.operations, o)
+		g.responses = append(g.responses, response)
 		return op.Pass
 	}
 }
@@ -81,7 +82,8 @@ func newProcess(t *testing.T, s op.Server, decide func(op.Operation) op.Verdict)
 	t.Helper()
 	p := &process{t: t, gate: &gate{decide: decide}}
 	var err error
-	if p.link, err = op.Listen(s, p.gate); err != nil {
+	p.link, err = op.Listen(s, p.gate)
+	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
@@ -90,7 +92,8 @@ func newProcess(t *testing.T, s op.Server, decide func(op.Operation) op.Verdict)
 		p.link.Close()
 	})
 	p.client().naming.Store(byShape)
-	if p.conn, err = dial("tcp", p.link.Addr()); err != nil {
+	p.conn, err = dial("tcp", p.link.Addr())
+	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(p.conn.close)

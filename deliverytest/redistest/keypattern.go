@@ -53,6 +53,7 @@ func (n *naming) leadingWords(text string) (words string) {
 		if end < 0 || !n.isWord(text[:end]) {
 			return words
 		}
-		words, text = words+text[:end+1], text[end+1:]
+		words += text[:end+1]
+		text = text[end+1:]
 	}
 }

@@ -106,7 +106,8 @@ func effectOf(pushes []value) effect {
 		case event[2] != "expired" && event[2] != "hexpired":
 			db, _ := strconv.Atoi(event[1])
 			k := key{db, parts[3]}
-			e.changed[k], e.assigned[k] = true, e.assigned[k] || event[2] == "set"
+			e.changed[k] = true
+			e.assigned[k] = e.assigned[k] || event[2] == "set"
 		}
 	}
 	return e
@@ -114,7 +115,8 @@ func effectOf(pushes []value) effect {
 
 // record is told of a request of c that may write. contents holds the keys that it names, and those that it has changed.
 func (s keyspace) record(c *client, r request, did effect, contents map[key]content) {
-	now, naming := time.Now(), c.naming.Load()
+	now := time.Now()
+	naming := c.naming.Load()
 	for _, cmd := range r.commands {
 		s.markUsed(cmd.keys, cmd.use())
 		switch cmd.verb { // a flush has no notification, nor has the deletion of a key that has expired
@@ -142,7 +144,8 @@ func (s keyspace) record(c *client, r request, did effect, contents map[key]cont
 	}
 	for _, m := range did.messages {
 		name := source + "published:" + naming.keyPattern(key{name: m.channel})
-		s.published[name] = append(s.published[name], encode(map[string]any{"channel": state.TextOf([]byte(m.channel)), "value": scalarOf(m.body)}))
+		row := encode(map[string]any{"channel": state.TextOf([]byte(m.channel)), "value": scalarOf(m.body)})
+		s.published[name] = append(s.published[name], row)
 	}
 }
 

@@ -45,7 +45,8 @@ func (r request) keys() (keys []key) {
 	for _, c := range r.commands {
 		for _, k := range c.keys {
 			if !isListed[k] {
-				keys, isListed[k] = append(keys, k), true
+				keys = append(keys, k)
+				isListed[k] = true
 			}
 		}
 	}
@@ -71,16 +72,20 @@ func (r request) operation(n *naming) op.Operation {
 	}
 	o := op.Operation{Kind: op.Query, Name: op.Name{Verb: "EXEC"}}
 	if r.isTx {
-		texts, shapes = slices.Concat([]string{"MULTI"}, texts, []string{"EXEC"}), append(slices.Compact(shapes), "EXEC")
+		texts = slices.Concat([]string{"MULTI"}, texts, []string{"EXEC"})
+		shapes = append(slices.Compact(shapes), "EXEC")
 	} else {
 		o.Name.Verb = r.commands[0].plainVerb()
 	}
-	o.Text, o.Shape = state.Short(strings.Join(texts, "; ")), strings.Join(shapes, "; ")
+	o.Text = state.Short(strings.Join(texts, "; "))
+	o.Shape = strings.Join(shapes, "; ")
 	if keys := r.keys(); len(keys) > 0 {
 		o.Name.Target = n.keyPattern(keys[0])
 	}
 	if r.role() == write {
-		o.Kind, o.Autocommits, o.IsAtomic = op.Write, true, true
+		o.Kind = op.Write
+		o.Autocommits = true
+		o.IsAtomic = true
 	}
 	return o
 }

@@ -95,7 +95,8 @@ func readValue(from *bufio.Reader, nested func(value)) (value, error) {
 			return v, err
 		}
 	}
-	if v.isAbsent = line == "$-1" || line == "*-1"; v.isAbsent {
+	v.isAbsent = line == "$-1" || line == "*-1"
+	if v.isAbsent {
 		return v, nil
 	}
 	return v, errProtocol

@@ -50,7 +50,8 @@ func (r request) trigger() []string {
 // writeAndRead runs r, and reads its keys in the same transaction, so that none can expire in between.
 // contents is nil if the server has not run r.
 func writeAndRead(through *conn, r request) (reply value, contents map[key]content, err error) {
-	keys, sent := r.keys(), time.Now()
+	keys := r.keys()
+	sent := time.Now()
 	added := append(reading(keys), selecting(r.db))
 	commands := append(added, []string{"EXEC"})
 	switch {
@@ -73,7 +74,8 @@ func writeAndRead(through *conn, r request) (reply value, contents map[key]conte
 		return replies[1], nil, nil
 	default:
 		contents, err = contentsOf(keys, reply.items[own:], sent)
-		if reply.items = reply.items[:own]; !r.isTx {
+		reply.items = reply.items[:own]
+		if !r.isTx {
 			reply = reply.items[0]
 		}
 		return reply, contents, err

@@ -110,7 +110,8 @@ func (s *server) Copy() (op.Store, error) {
 	if err != nil {
 		return nil, err
 	}
-	c.isCopy, c.keyspace = true, s.clone()
+	c.isCopy = true
+	c.keyspace = s.clone()
 	since := time.Since(s.frozen)
 	for k, e := range c.entries {
 		if e.expires() {

@@ -92,7 +92,8 @@ func TestKeyThatExpiresWithinItsRequest(t *testing.T) {
 
 // A server that keeps its clock running in a transaction may let a key expire between any two reads.
 func TestKeyThatExpiresWhileItIsRead(t *testing.T) {
-	s, keys := newServer(t), []key{{name: "aa"}}
+	s := newServer(t)
+	keys := []key{{name: "aa"}}
 	reads := reading(keys)
 	for at := range len(reads) + 1 {
 		replies, err := s.admin.exchange(slices.Concat(commandsOf("SET aa 1 EX 9"), reads[:at], commandsOf("DEL aa"), reads[at:])...)

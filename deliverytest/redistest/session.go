@@ -57,7 +57,8 @@ func (s *session) serve() error {
 	if err != nil {
 		return err
 	}
-	if s.backend, err = s.daemon.dial(); err != nil {
+	s.backend, err = s.daemon.dial()
+	if err != nil {
 		return err
 	}
 	defer s.backend.close()
@@ -172,10 +173,12 @@ func (s *session) forward(c cmd) error {
 	if err != nil {
 		return err
 	}
-	switch s.reply(reply); {
+	s.reply(reply)
+	switch {
 	case reply.isFailure():
 	case s.tx != nil && reply.is("QUEUED"):
-		s.tx.commands, s.tx.db = append(s.tx.commands, c), c.dbAfter()
+		s.tx.commands = append(s.tx.commands, c)
+		s.tx.db = c.dbAfter()
 	case c.verb == "SELECT":
 		s.db = c.dbAfter()
 	case c.verb == "MULTI":
@@ -183,9 +186,12 @@ func (s *session) forward(c cmd) error {
 	case c.verb == "WATCH":
 		s.isWatching = true
 	case c.verb == "UNWATCH", c.verb == "DISCARD":
-		s.tx, s.isWatching = nil, false
+		s.tx = nil
+		s.isWatching = false
 	case c.verb == "RESET":
-		s.tx, s.isWatching, s.db = nil, false, 0
+		s.tx = nil
+		s.isWatching = false
+		s.db = 0
 	case c.verb == "QUIT":
 		return errOver
 	}
@@ -195,7 +201,9 @@ func (s *session) forward(c cmd) error {
 func (s *session) commit() error {
 	tx := s.tx
 	reply, err := s.perform(request{commands: tx.commands, db: tx.db, isTx: true, isWatching: s.isWatching})
-	if s.tx, s.isWatching = nil, false; len(reply.items) > 0 {
+	s.tx = nil
+	s.isWatching = false
+	if len(reply.items) > 0 {
 		s.db = tx.db
 	}
 	return err
@@ -253,7 +261,8 @@ func (s *session) askGate(r request) (op.Name, op.Verdict, op.After) {
 	if r.role() == housekeeping {
 		return op.Name{}, op.Pass, op.Unchanged
 	}
-	described, asked := r.operation(s.naming.Load()), time.Now()
+	described := r.operation(s.naming.Load())
+	asked := time.Now()
 	described.Session = s
 	described.Lock, described.Unlocks = s.lockOf(r)
 	verdict, after := s.gate.Before(described)

@@ -75,7 +75,8 @@ func TestOperations(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			p := newProcess(t, newServer(t), nil)
-			if p.expect(c.commands, c.replies); p.each(nameAndRows) != c.operations {
+			p.expect(c.commands, c.replies)
+			if p.each(nameAndRows) != c.operations {
 				t.Errorf("the steps are %s\nwant %s", p.each(nameAndRows), c.operations)
 			}
 		})
@@ -115,7 +116,8 @@ func TestOutageEndsTheConnection(t *testing.T) {
 
 func TestClientThatHasGone(t *testing.T) {
 	for delay, want := range map[time.Duration]string{0: `redis:aa {"key":"aa","value":1}`, shortestTimeout + 200*time.Millisecond: ""} {
-		s, asked := newServer(t), make(chan bool)
+		s := newServer(t)
+		asked := make(chan bool)
 		p := newProcess(t, s, func(op.Operation) op.Verdict {
 			close(asked)
 			time.Sleep(delay)
@@ -177,7 +179,8 @@ func TestLocks(t *testing.T) {
 		}
 	}
 
-	a, b := newProcess(t, s, nil), newProcess(t, s, nil)
+	a := newProcess(t, s, nil)
+	b := newProcess(t, s, nil)
 	b.expect("SET lock:7 b NX EX 9", "OK")
 	a.expect("SET lock:6 a NX EX 9; MULTI; SETNX lock:7 a; EXPIRE lock:7 9; EXEC; SETNX seen:6 a", "OK; OK; QUEUED; QUEUED; [0 1]; 1")
 	if err := a.client().Release("lock:*"); err != nil {

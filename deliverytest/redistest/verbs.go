@@ -52,9 +52,12 @@ func (s *server) parse(words []string, db int, addr *net.TCPAddr) (c cmd, err er
 	c = cmd{words: words, verb: strings.ToUpper(words[0]), db: db}
 	switch other := substitute(words, addr); {
 	case slices.Contains(brokerVerbs, c.verb):
-		c.role, c.whyUnsupported = unsupported, fmt.Sprintf(asBroker, c.verb)
+		c.role = unsupported
+		c.whyUnsupported = fmt.Sprintf(asBroker, c.verb)
 	case c.verb == "SENTINEL":
-		c.role, c.whyUnsupported = unsupported, "a client takes Redis for a Sentinel, which is not supported. Give it redistest.Addr as the address of a single server"
+		c.role = unsupported
+		c.whyUnsupported = "a client takes Redis for a Sentinel, which is not supported. " +
+			"Give it redistest.Addr as the address of a single server"
 	case other != nil:
 		c.words = other
 	case c.verb == "CLIENT", c.verb == "CONFIG": // Redis 6 flags all of their subcommands as admin
@@ -68,7 +71,8 @@ func (s *server) parse(words []string, db int, addr *net.TCPAddr) (c cmd, err er
 		err = s.lookUp(&c)
 	}
 	if slices.ContainsFunc(c.keys, func(k key) bool { return strings.HasPrefix(k.name, "asynq:") }) {
-		c.role, c.whyUnsupported = unsupported, fmt.Sprintf(asBroker, "asynq")
+		c.role = unsupported
+		c.whyUnsupported = fmt.Sprintf(asBroker, "asynq")
 	}
 	return c, err
 }
@@ -108,17 +112,20 @@ func (s *server) lookUp(c *cmd) error {
 // A script makes that answer, so that it also has its place in a transaction.
 func substitute(words []string, addr *net.TCPAddr) []string {
 	switch head := strings.ToUpper(strings.Join(words[:min(2, len(words))], " ")); {
-	case strings.HasPrefix(head, "AUTH "), head == "READONLY", head == "READWRITE", head == "CONFIG SET" && len(words) == 4 && tuning.MatchString(words[2]):
+	case strings.HasPrefix(head, "AUTH "), head == "READONLY", head == "READWRITE",
+		head == "CONFIG SET" && len(words) == 4 && tuning.MatchString(words[2]):
 		return respondWith(`redis.status_reply('OK')`)
 	case strings.HasPrefix(head, "HELLO ") && len(words) >= 5:
-		if at := slices.IndexFunc(words[:len(words)-2], func(w string) bool { return strings.EqualFold(w, "AUTH") }); at > 0 {
+		at := slices.IndexFunc(words[:len(words)-2], func(w string) bool { return strings.EqualFold(w, "AUTH") })
+		if at > 0 {
 			return slices.Concat(words[:at], words[at+3:])
 		}
 	case strings.HasPrefix(head, "WAIT "): // as if that many replicas had the data
 		return respondWith(`tonumber(ARGV[1])`, words[1])
 	case slices.Equal(words, []string{"cluster", "slots"}):
 		// That is the cluster client of go-redis, which needs a node. rueidis asks in upper case, and takes the error for a single server.
-		return respondWith(`{{0, 16383, {ARGV[1], tonumber(ARGV[2]), 'deliverytest'}}}`, addr.IP.String(), strconv.Itoa(addr.Port))
+		return respondWith(`{{0, 16383, {ARGV[1], tonumber(ARGV[2]), 'deliverytest'}}}`,
+			addr.IP.String(), strconv.Itoa(addr.Port))
 	case forbidden.MatchString(head):
 		return denial(forbidden.FindString(head))
 	}
@@ -130,7 +137,8 @@ func respondWith(expression string, args ...string) []string {
 }
 
 func denial(what string) []string {
-	return respondWith(`redis.error_reply(ARGV[1])`, "ERR deliverytest: "+what+" is not allowed, since a test may change only the keys of its run")
+	return respondWith(`redis.error_reply(ARGV[1])`,
+		"ERR deliverytest: "+what+" is not allowed, since a test may change only the keys of its run")
 }
 
 func (c cmd) isScript() bool {
@@ -143,7 +151,8 @@ func (c cmd) dbAfter() int {
 		return c.db
 	}
 	db, _ := strconv.Atoi(c.words[1])
-	isCanonical, exists := strconv.Itoa(db) == c.words[1], 0 <= db && db < databases
+	isCanonical := strconv.Itoa(db) == c.words[1]
+	exists := 0 <= db && db < databases
 	if !isCanonical || !exists { // The server refuses such a SELECT, even that of "03".
 		return c.db
 	}
@@ -153,7 +162,8 @@ func (c cmd) dbAfter() int {
 // takesKey reports whether c sets a key only if there is none.
 func (c cmd) takesKey() bool {
 	isNX := func(word string) bool { return strings.EqualFold(word, "NX") }
-	return len(c.keys) == 1 && (c.verb == "SETNX" || c.verb == "SET" && len(c.words) > 3 && slices.ContainsFunc(c.words[3:], isNX))
+	return len(c.keys) == 1 && (c.verb == "SETNX" ||
+		c.verb == "SET" && len(c.words) > 3 && slices.ContainsFunc(c.words[3:], isNX))
 }
 
 // use returns what c has done with a key that it has not changed.

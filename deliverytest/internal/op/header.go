@@ -17,8 +17,10 @@ var idHeaders = []*regexp.Regexp{words.IDHeader, words.FallbackIDHeader}
 // The values of a repeated name are joined.
 func (m Message) WithHeaders(headers []Header) Message {
 	for _, id := range idHeaders {
-		if i := slices.IndexFunc(headers, func(h Header) bool { return id.MatchString(h.Name) }); i >= 0 && m.ID == "" {
-			m.ID, headers = headers[i].Value, slices.Delete(slices.Clone(headers), i, i+1)
+		i := slices.IndexFunc(headers, func(h Header) bool { return id.MatchString(h.Name) })
+		if i >= 0 && m.ID == "" {
+			m.ID = headers[i].Value
+			headers = slices.Delete(slices.Clone(headers), i, i+1)
 		}
 	}
 	m.Headers = map[string]string{}

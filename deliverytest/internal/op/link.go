@@ -49,8 +49,10 @@ func ListenUnused() (net.Listener, error) {
 		if err != nil {
 			return nil, err
 		}
-		if port := listener.Addr().(*net.TCPAddr).Port; !slices.Contains(recentPorts.ring[:], port) {
-			recentPorts.ring[recentPorts.next], recentPorts.next = port, (recentPorts.next+1)%len(recentPorts.ring)
+		port := listener.Addr().(*net.TCPAddr).Port
+		if !slices.Contains(recentPorts.ring[:], port) {
+			recentPorts.ring[recentPorts.next] = port
+			recentPorts.next = (recentPorts.next + 1) % len(recentPorts.ring)
 			return listener, nil
 		}
 		defer listener.Close() // until then, the system cannot offer it again
@@ -97,7 +99,8 @@ func (l *Link) serve(ctx context.Context, conn net.Conn) {
 	}
 	done := make(chan struct{})
 	l.open[conn] = connState{l.usage.Total, done}
-	l.usage.Total, l.usage.Peak = l.usage.Total+1, max(l.usage.Peak, len(l.open))
+	l.usage.Total++
+	l.usage.Peak = max(l.usage.Peak, len(l.open))
 	l.serving.Add(1)
 	go func() {
 		defer l.serving.Done()

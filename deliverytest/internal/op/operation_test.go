@@ -10,7 +10,8 @@ import (
 
 // Users store these names in Accept.
 func TestNames(t *testing.T) {
-	publish, insert := Publishing(Message{Topic: "orders"}, NoRisk), Operation{Kind: Write, Name: NameOf("INSERT a")}
+	publish := Publishing(Message{Topic: "orders"}, NoRisk)
+	insert := Operation{Kind: Write, Name: NameOf("INSERT a")}
 	for _, test := range []struct {
 		isRelay bool
 		want    []string

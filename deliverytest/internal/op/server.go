@@ -38,7 +38,8 @@ type Database struct {
 func OnServer[S any](d *Database, connect func() (*S, error), create func(*S) (Server, error), close func(*S) error) {
 	var connected atomic.Pointer[S]
 	connect = sync.OnceValues(connect)
-	d.Name, d.Open = "the database", func() (Server, error) {
+	d.Name = "the database"
+	d.Open = func() (Server, error) {
 		s, err := connect()
 		if err != nil {
 			return nil, err

@@ -84,5 +84,6 @@ func (v Verdict) String() string {
 // the client's connection without forwarding the operation or the response. It must still call the
 // operation's [After] function once, if it has not called that function yet.
 func RefuseVerdict(g Gate, v Verdict, name Name) {
-	g.Refuse(fmt.Sprintf("internal error in deliverytest: the proxy cannot carry out the verdict %v for the operation %q", v, name))
+	g.Refuse(fmt.Sprintf(
+		"internal error in deliverytest: the proxy cannot carry out the verdict %v for the operation %q", v, name))
 }

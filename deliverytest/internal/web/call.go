@@ -47,7 +47,8 @@ func (h host) describe(r *http.Request, body []byte) (o op.Operation, key string
 	if user, password, ok := r.BasicAuth(); ok {
 		d.inspect("password", cmp.Or(password, user))
 	}
-	parts, query := strings.Split(r.URL.EscapedPath(), "/"), r.URL.Query()
+	parts := strings.Split(r.URL.EscapedPath(), "/")
+	query := r.URL.Query()
 	for i, part := range parts {
 		if value, _ := url.PathUnescape(part); part != "" && !h.isWord(part) {
 			d.addField(fmt.Sprint("(path).", i), value)
@@ -55,7 +56,8 @@ func (h host) describe(r *http.Request, body []byte) (o op.Operation, key string
 		}
 	}
 	for name, values := range query {
-		if d.inspectOuter(name, values[0]); words.PresignParam.MatchString(name) || words.VolatileSecret.MatchString(name) {
+		d.inspectOuter(name, values[0])
+		if words.PresignParam.MatchString(name) || words.VolatileSecret.MatchString(name) {
 			delete(query, name) // it is no part of the resource
 		}
 		if !words.PresignParam.MatchString(name) {
@@ -107,18 +109,21 @@ func (d *description) inspectOuter(name, value string) {
 func (d *description) inspect(name, value string) {
 	isVolatile := words.VolatileSecret.MatchString(name)
 	value = strings.TrimRight(value, " ")
-	if value == "" || words.IdempotencyKey.MatchString(name) || !state.SecretName.MatchString(name) || isVolatile && number.MatchString(value) {
+	if value == "" || words.IdempotencyKey.MatchString(name) ||
+		!state.SecretName.MatchString(name) || isVolatile && number.MatchString(value) {
 		return
 	}
 	value = value[strings.LastIndex(value, " ")+1:] // without a scheme such as Bearer
-	if d.secrets = append(d.secrets, value); isVolatile || len(value) < state.ShortestSecret && !number.MatchString(value) {
+	d.secrets = append(d.secrets, value)
+	if isVolatile || len(value) < state.ShortestSecret && !number.MatchString(value) {
 		d.volatile = append(d.volatile, value)
 	}
 }
 
 // addField adds a part of the URL. Any that is no word, number or sentence may be a secret, whatever its name.
 func (d *description) addField(name, value string) {
-	if d.fields[name] = value; value != "" && !d.isWord(value) && !number.MatchString(value) && !strings.Contains(value, " ") {
+	d.fields[name] = value
+	if value != "" && !d.isWord(value) && !number.MatchString(value) && !strings.Contains(value, " ") {
 		d.secrets = append(d.secrets, value)
 	}
 }

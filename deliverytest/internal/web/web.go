@@ -81,10 +81,12 @@ func (x *proxy) Serve(ctx context.Context, conn net.Conn) {
 	case errors.Is(err, io.ErrUnexpectedEOF), errors.As(err, &cut):
 		return
 	case err != nil, r.ProtoMajor != 1, r.Header.Get("Upgrade") != "":
-		x.gate.Refuse("a client of " + x.name + " does not speak plain HTTP/1. gRPC, WebSockets and other protocols need a server of the test's own; see Program.Routes")
+		x.gate.Refuse("a client of " + x.name + " does not speak plain HTTP/1. " +
+			"gRPC, WebSockets and other protocols need a server of the test's own; see Program.Routes")
 		return
 	case r.Method == http.MethodConnect, r.URL.IsAbs():
-		x.gate.Refuse("a client takes " + x.name + ` for a proxy. Turn that off, as with "HTTPS_PROXY=" and "HTTP_PROXY=" in Env, and serve the hosts behind it`)
+		x.gate.Refuse("a client takes " + x.name + ` for a proxy. ` +
+			`Turn that off, as with "HTTPS_PROXY=" and "HTTP_PROXY=" in Env, and serve the hosts behind it`)
 		return
 	case r.Header.Get("Expect") != "":
 		io.WriteString(conn, "HTTP/1.1 100 Continue\r\n\r\n")
@@ -94,8 +96,10 @@ func (x *proxy) Serve(ctx context.Context, conn net.Conn) {
 	}
 	if recorded := x.exchange(r.WithContext(ctx), body); recorded != nil {
 		response := *recorded.Result()
-		response.Body, response.ContentLength = io.NopCloser(bytes.NewReader(recorded.Body.Bytes())), int64(recorded.Body.Len())
-		response.Request, response.Close = r, true
+		response.Body = io.NopCloser(bytes.NewReader(recorded.Body.Bytes()))
+		response.ContentLength = int64(recorded.Body.Len())
+		response.Request = r
+		response.Close = true
 		response.Write(conn)
 		conn.Close()
 	}
@@ -155,7 +159,8 @@ func (x *proxy) mayRespond(verdict op.Verdict, name op.Name) bool {
 }
 
 func errorResponse(verdict op.Verdict) *httptest.ResponseRecorder {
-	w, status := httptest.NewRecorder(), http.StatusServiceUnavailable
+	w := httptest.NewRecorder()
+	status := http.StatusServiceUnavailable
 	if verdict == op.Throttle {
 		status = http.StatusTooManyRequests
 		w.Header().Set("Retry-After", "1")
@@ -168,7 +173,9 @@ func errorResponse(verdict op.Verdict) *httptest.ResponseRecorder {
 
 // apply passes a request to the handler, unless an earlier one with its key has taken effect.
 func (x *proxy) apply(o op.Operation, key string, r *http.Request, body []byte) (w *httptest.ResponseRecorder, response op.Response) {
-	p, first, fields := x.stub.Load(), new(firstUse), fmt.Sprint(o.HTTP.Params, o.HTTP.Body, o.HTTP.Resource)
+	p := x.stub.Load()
+	first := new(firstUse)
+	fields := fmt.Sprint(o.HTTP.Params, o.HTTP.Body, o.HTTP.Resource)
 	if o.Kind == op.HTTPWrite && key != "" {
 		stored, _ := p.keys.LoadOrStore([2]string{o.Name.String(), key}, first)
 		first = stored.(*firstUse)
@@ -176,7 +183,8 @@ func (x *proxy) apply(o op.Operation, key string, r *http.Request, body []byte) 
 	first.Lock()
 	defer first.Unlock()
 	if first.response != nil {
-		if response.Remark = x.name + " knows the idempotency key, and repeats its answer"; first.fields != fields {
+		response.Remark = x.name + " knows the idempotency key, and repeats its answer"
+		if first.fields != fields {
 			response.Outcome = op.KeyReused
 		}
 		return first.response, response
@@ -194,8 +202,10 @@ func (x *proxy) apply(o op.Operation, key string, r *http.Request, body []byte) 
 	case !hasSucceeded:
 		response.Remark = fmt.Sprintf("%s answers with the status %d", x.name, w.Code)
 	case o.Kind == op.HTTPWrite:
-		first.response, first.fields = w, fields
-		response.Rows, response.Outcome = 1, op.Stored
+		first.response = w
+		first.fields = fields
+		response.Rows = 1
+		response.Outcome = op.Stored
 	}
 	return w, response
 }
