@@ -43,8 +43,8 @@ type Builder struct {
 	built map[string]Binary
 }
 
-// A listed is a package in the output of go list.
-type listed struct {
+// A listedPackage is a package in the output of go list.
+type listedPackage struct {
 	sandbox.Package
 	Name, Root string
 	EmbedFiles []string
@@ -55,7 +55,7 @@ type listed struct {
 	}
 }
 
-const setOpen = "To run it all the same, set Open in the Program"
+const setOpenHint = "To run it all the same, set Open in the Program"
 
 // Build returns the binary for s.
 func (b *Builder) Build(s Source) (Binary, error) {
@@ -75,7 +75,7 @@ func (b *Builder) Build(s Source) (Binary, error) {
 	case slices.ContainsFunc(s.Flags, func(flag string) bool { return strings.HasPrefix(strings.TrimLeft(flag, "-"), "overlay") }):
 		return Binary{}, errors.New("BuildFlags cannot have -overlay, since the test closes the program with one of its own")
 	case !info.IsDir() && !s.MayBeOpen:
-		return Binary{}, fmt.Errorf("%s is a binary, so nothing keeps it from the hosts in its configuration. Pass the directory of its main package, with any BuildFlags. %s", s.Path, setOpen)
+		return Binary{}, fmt.Errorf("%s is a binary, so nothing keeps it from the hosts in its configuration. Pass the directory of its main package, with any BuildFlags. %s", s.Path, setOpenHint)
 	case !info.IsDir():
 		return Binary{Path: s.Path}, nil
 	}
@@ -106,11 +106,11 @@ func (b *Builder) Build(s Source) (Binary, error) {
 }
 
 // list returns the packages of s, of which the last is its main package.
-func list(s Source) (packages []listed, err error) {
+func list(s Source) (packages []listedPackage, err error) {
 	const fields = "ImportPath,Name,Dir,Root,Standard,Module,GoFiles,CgoFiles,SwigFiles,EmbedFiles"
 	out, err := run(goCommand("go", s, "list", "-deps", "-json="+fields))
 	for d := json.NewDecoder(bytes.NewReader(out)); err == nil && d.More(); {
-		packages = append(packages, listed{})
+		packages = append(packages, listedPackage{})
 		err = d.Decode(&packages[len(packages)-1])
 	}
 	if err != nil {
@@ -119,18 +119,18 @@ func list(s Source) (packages []listed, err error) {
 	if name := packages[len(packages)-1].Name; name != "main" {
 		return nil, fmt.Errorf("%s holds the package %s, and not a main package", s.Path, name)
 	}
-	if i := slices.IndexFunc(packages, listed.HasForeignCode); i >= 0 && !s.MayBeOpen {
-		return nil, fmt.Errorf("%s uses %s, whose C code can reach any host that it is given. %s. Its Go code stays closed", s.Path, packages[i].ImportPath, setOpen)
+	if i := slices.IndexFunc(packages, listedPackage.HasForeignCode); i >= 0 && !s.MayBeOpen {
+		return nil, fmt.Errorf("%s uses %s, whose C code can reach any host that it is given. %s. Its Go code stays closed", s.Path, packages[i].ImportPath, setOpenHint)
 	}
 	return packages, nil
 }
 
 // compile builds s with the hooks. It may use the directory of the binary.
-func compile(s Source, packages []listed, binary string) (err error) {
+func compile(s Source, packages []listedPackage, binary string) (err error) {
 	dir, tool := filepath.Dir(binary), "go"
 	env := []string{"GOTMPDIR=" + dir} // a build that is killed leaves its files there
 	// The go command allows no overlay for a toolchain that it has downloaded into the module cache. So that gets a second path.
-	root := packages[slices.IndexFunc(packages, func(p listed) bool { return p.Standard })].Root
+	root := packages[slices.IndexFunc(packages, func(p listedPackage) bool { return p.Standard })].Root
 	newRoot := root
 	if strings.Contains(filepath.ToSlash(root), "/golang.org/toolchain@") {
 		newRoot = filepath.Join(dir, "goroot")

@@ -127,8 +127,8 @@ func (w *witness) check(t *testing.T, binary Binary, settings []string, seen, re
 	}
 }
 
-// TestClosed uses the present Go, and those in DELIVERYLINT_TOOLCHAINS. The go command downloads any that is not in PATH.
-func TestClosed(t *testing.T) {
+// TestSandbox uses the present Go, and those in DELIVERYLINT_TOOLCHAINS. The go command downloads any that is not in PATH.
+func TestSandbox(t *testing.T) {
 	for _, toolchain := range strings.Fields("local " + os.Getenv("DELIVERYLINT_TOOLCHAINS")) {
 		t.Run(toolchain, func(t *testing.T) {
 			t.Setenv("GOTOOLCHAIN", toolchain)
@@ -156,7 +156,7 @@ func TestOtherSystems(t *testing.T) {
 	}
 }
 
-func TestOpen(t *testing.T) {
+func TestMayBeOpen(t *testing.T) {
 	t.Setenv("CGO_ENABLED", "1")
 	tagged, tag := filepath.Join(escape, "tagged"), []string{"-tags=tagged"}
 	for _, c := range []struct {

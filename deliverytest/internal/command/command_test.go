@@ -16,7 +16,7 @@ import (
 // The test binary plays other programs, according to this variable.
 const roleVariable = "COMMAND_ROLE"
 
-func play(role, address string) *exec.Cmd {
+func helperCommand(role, address string) *exec.Cmd {
 	self, _ := os.Executable()
 	cmd := exec.Command(self, address)
 	cmd.Env = []string{roleVariable + "=" + role}
@@ -34,9 +34,9 @@ func TestMain(m *testing.M) {
 		fmt.Print("last")
 		os.Exit(3)
 	case "test":
-		Start(play("program", os.Args[1]), func(string) {}, func(*os.ProcessState) {})
+		Start(helperCommand("program", os.Args[1]), func(string) {}, func(*os.ProcessState) {})
 	case "program":
-		play("child", os.Args[1]).Start()
+		helperCommand("child", os.Args[1]).Start()
 		fallthrough
 	case "child": // the connection ends with the process
 		conn, _ := net.Dial("tcp", os.Args[1])
@@ -49,7 +49,7 @@ func TestMain(m *testing.M) {
 func TestOutput(t *testing.T) {
 	var lines []string
 	code := 0
-	c, err := Start(play("printer", ""), func(line string) { lines = append(lines, line[:3]) }, func(s *os.ProcessState) { code = s.ExitCode() })
+	c, err := Start(helperCommand("printer", ""), func(line string) { lines = append(lines, line[:3]) }, func(s *os.ProcessState) { code = s.ExitCode() })
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -58,8 +58,8 @@ func TestOutput(t *testing.T) {
 	}
 }
 
-// checkEnd waits for a program and its child, calls end, and checks that both end.
-func checkEnd(t *testing.T, start func(address string) (end func(), err error)) {
+// checkAllExit waits for a program and its child, calls end, and checks that both end.
+func checkAllExit(t *testing.T, start func(address string) (end func(), err error)) {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -89,15 +89,15 @@ func checkEnd(t *testing.T, start func(address string) (end func(), err error)) 
 }
 
 func TestKill(t *testing.T) {
-	checkEnd(t, func(address string) (func(), error) {
-		c, err := Start(play("program", address), func(string) {}, func(*os.ProcessState) {})
+	checkAllExit(t, func(address string) (func(), error) {
+		c, err := Start(helperCommand("program", address), func(string) {}, func(*os.ProcessState) {})
 		return func() { c.Kill(); c.Wait() }, err
 	})
 }
 
 func TestKilledTest(t *testing.T) {
-	checkEnd(t, func(address string) (func(), error) {
-		cmd := play("test", address)
+	checkAllExit(t, func(address string) (func(), error) {
+		cmd := helperCommand("test", address)
 		return func() { cmd.Process.Kill(); cmd.Wait() }, cmd.Start()
 	})
 }

@@ -37,13 +37,13 @@ func AsInput(path string) string {
 	return testModule + string(filepath.Separator) + rel
 }
 
-// touched holds the roots of the modules that have been looked at.
-var touched sync.Map
+// touchedModules holds the roots of the modules that have been looked at.
+var touchedModules sync.Map
 
 // touchModules looks at all files in the module of the test, and in the one that holds path.
 func touchModules(path string) {
 	for _, root := range []string{testModule, moduleOf(path)} {
-		if _, isKnown := touched.LoadOrStore(root, true); !isKnown && root != "" {
+		if _, isKnown := touchedModules.LoadOrStore(root, true); !isKnown && root != "" {
 			touchTree(root, true)
 		}
 	}
@@ -68,7 +68,7 @@ func touchTree(dir string, isRoot bool) {
 }
 
 // touchSources looks at the sources of a program, which may be in further modules.
-func touchSources(packages []listed) {
+func touchSources(packages []listedPackage) {
 	for _, p := range packages {
 		if !p.Module.Main && p.Module.Replace == nil {
 			continue

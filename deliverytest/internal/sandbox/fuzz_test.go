@@ -95,7 +95,7 @@ func FuzzServe(f *testing.F) {
 		n := &Network{
 			policy: policy,
 			owner:  fixedOwner{},
-			latest: names.Addr(),
+			latest: nameRange.Addr(),
 			hosts:  map[netip.Addr]string{},
 			ips:    map[string]netip.Addr{},
 		}
@@ -114,7 +114,7 @@ func FuzzServe(f *testing.F) {
 			}
 		case "lookup":
 			ip, err := netip.ParseAddr(response)
-			if err != nil || !ip.IsLoopback() && !names.Contains(ip) {
+			if err != nil || !ip.IsLoopback() && !nameRange.Contains(ip) {
 				t.Fatalf("the name resolves to %q", response)
 			}
 			host := n.address("tcp", response+":80").Host

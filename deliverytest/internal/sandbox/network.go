@@ -24,8 +24,8 @@ import (
 
 const same = "same"
 
-// names is the range for the addresses of names. It is not routed, and guards do not take it for a private one.
-var names = netip.MustParsePrefix("198.18.0.0/15")
+// nameRange is the range for the addresses of names. It is not routed, and guards do not take it for a private one.
+var nameRange = netip.MustParsePrefix("198.18.0.0/15")
 
 // An Owner is the process that a command belongs to.
 type Owner interface {
@@ -60,7 +60,7 @@ func NewNetwork(policy *Policy, owner Owner) (*Network, error) {
 		return nil, err
 	}
 	n := &Network{
-		policy: policy, owner: owner, listener: listener, latest: names.Addr(),
+		policy: policy, owner: owner, listener: listener, latest: nameRange.Addr(),
 		hosts: map[netip.Addr]string{}, ips: map[string]netip.Addr{}, sinks: map[Address]net.PacketConn{},
 	}
 	n.spawn(func() {
@@ -106,7 +106,7 @@ func (n *Network) serve(conn net.Conn) {
 	}
 	switch verb {
 	case "lookup":
-		io.WriteString(conn, n.lookup(hostOf(text)))
+		io.WriteString(conn, n.lookup(normalizeHost(text)))
 	case "listen":
 		io.WriteString(conn, n.listen(n.address(network, text)))
 	case "dial":

@@ -96,10 +96,10 @@ func (p Package) patch(files map[string][]byte) error {
 // Unsupported starts the error for a standard library that the hooks do not fit.
 const Unsupported = "this release of deliverytest cannot close a program that this version of Go builds. Update the library, or pass a binary and set Open"
 
-// offline matches packages whose C code makes no connection. The first two have it only on some systems.
-var offline = regexp.MustCompile(`^github\.com/(?:prometheus/client_golang|shirou/gopsutil|mattn/go-sqlite3|DataDog/zstd)(?:/|$)`)
+// offlineCgo matches packages whose C code makes no connection. The first two have it only on some systems.
+var offlineCgo = regexp.MustCompile(`^github\.com/(?:prometheus/client_golang|shirou/gopsutil|mattn/go-sqlite3|DataDog/zstd)(?:/|$)`)
 
 // HasForeignCode reports whether p may make connections that the hooks do not see.
 func (p Package) HasForeignCode() bool {
-	return !p.Standard && len(p.CgoFiles)+len(p.SwigFiles) > 0 && !offline.MatchString(p.ImportPath)
+	return !p.Standard && len(p.CgoFiles)+len(p.SwigFiles) > 0 && !offlineCgo.MatchString(p.ImportPath)
 }

@@ -55,11 +55,11 @@ func Parse(text string) (a Address, err error) {
 	if err != nil || u.Host == "" { // its error may quote a password
 		return a, errors.New("does not have the form HOST or HOST:PORT")
 	}
-	a.Host = hostOf(u.Hostname())
+	a.Host = normalizeHost(u.Hostname())
 	return a, nil
 }
 
-func hostOf(name string) string {
+func normalizeHost(name string) string {
 	name = strings.ToLower(strings.TrimSuffix(name, "."))
 	ip, err := netip.ParseAddr(name)
 	switch ip = ip.Unmap(); {
@@ -118,11 +118,11 @@ func (p *Policy) Decide(a Address) (Decision, string) {
 	switch {
 	case own != "":
 		return Redirect, own
-	case p.namesWhole(a):
+	case p.settingsHaveAddress(a):
 		return Keep, ""
 	case a.Network == "tcp" && p.Usual(a) != "":
 		return Redirect, p.Usual(a)
-	case p.namesPort(a):
+	case p.settingsHavePort(a):
 		return Keep, ""
 	case words.TelemetryPort.MatchString(strconv.Itoa(a.Port)), words.TelemetryHost.MatchString(a.Host):
 		return Silence, ""
@@ -132,8 +132,8 @@ func (p *Policy) Decide(a Address) (Decision, string) {
 
 var loopbackAddress = regexp.MustCompile(`(?i)(?:(?:^|[^\w.-])(?:localhost|127(?:\.\d+){3}|0\.0\.0\.0|\[::1?\])|(?:^|=)):(\d+)\b`)
 
-// namesWhole reports whether the settings have a, which must be on this machine.
-func (p *Policy) namesWhole(a Address) bool {
+// settingsHaveAddress reports whether the settings have a, which must be on this machine.
+func (p *Policy) settingsHaveAddress(a Address) bool {
 	if a.Network != "unix" {
 		return a.Host == localhost && slices.ContainsFunc(p.Settings, func(s string) bool { return hasPort(loopbackAddress, s, a.Port) })
 	}
@@ -144,8 +144,8 @@ func (p *Policy) namesWhole(a Address) bool {
 	return slices.ContainsFunc(p.Settings, path.MatchString)
 }
 
-// namesPort reports whether a setting that is named like a port has that of a, which must be on this machine.
-func (p *Policy) namesPort(a Address) bool {
+// settingsHavePort reports whether a setting that is named like a port has that of a, which must be on this machine.
+func (p *Policy) settingsHavePort(a Address) bool {
 	return a.Host == localhost && hasPort(words.PortSetting, strings.Join(p.Settings, " "), a.Port)
 }
 

@@ -77,14 +77,14 @@ func bytesOf(text string) []byte {
 		raw, _ := hex.DecodeString(digits)
 		return raw
 	}
-	if text != "" && text[0] < ' ' && isMessage([]byte(text)) {
+	if text != "" && text[0] < ' ' && isProtobuf([]byte(text)) {
 		return []byte(text)
 	}
 	return nil
 }
 
-// isMessage reports whether raw is in Protocol Buffers. Random bytes hardly have small field numbers in ascending order.
-func isMessage(raw []byte) bool {
+// isProtobuf reports whether raw is in Protocol Buffers. Random bytes hardly have small field numbers in ascending order.
+func isProtobuf(raw []byte) bool {
 	fields := parseProtobuf(raw)
 	for i, f := range fields {
 		if f.number > 100 || i > 0 && f.number < fields[i-1].number {
@@ -98,7 +98,7 @@ func isMessage(raw []byte) bool {
 // The other bytes become signs that are in no word, so that they are never masked.
 func readable(raw []byte) string {
 	var b strings.Builder
-	if !isMessage(raw) {
+	if !isProtobuf(raw) {
 		for _, c := range raw {
 			if c >= ' ' && c <= '~' {
 				b.WriteByte(c)
@@ -115,7 +115,7 @@ func readable(raw []byte) string {
 			fmt.Fprint(&b, f.value)
 		case utf8.Valid(f.content) && !bytes.ContainsFunc(f.content, unicode.IsControl):
 			b.Write(f.content)
-		case len(f.content) != binaryUUID && isMessage(f.content):
+		case len(f.content) != binaryUUID && isProtobuf(f.content):
 			b.WriteString("{" + readable(f.content) + "}")
 		default:
 			b.WriteString(hex.EncodeToString(f.content))

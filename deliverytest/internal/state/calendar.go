@@ -18,9 +18,9 @@ type calendar struct {
 }
 
 // isDate reports whether m has no time of day. A file has such a time as it is, since a mask would not show its day.
-func (m moment) isDate() bool { return m.unit == day }
+func (m timestamp) isDate() bool { return m.unit == day }
 
-var storedTimes = regexp.MustCompile(offsetMask.String() + "|" + tokens.String())
+var storedTimes = regexp.MustCompile(offsetPlaceholder.String() + "|" + tokenPattern.String())
 
 // match gives the times of a field the text that they have among its recorded values.
 func (c calendar) match(recorded string, parts []*part) {
@@ -29,7 +29,7 @@ func (c calendar) match(recorded string, parts []*part) {
 	stored = slices.Compact(stored)
 	// A day later, one date that moves may equal another that was recorded. So that reading comes first, if it fits all.
 	moved := func(p *part) int {
-		if i := slices.Index(stored, p.mask); i >= 0 {
+		if i := slices.Index(stored, p.placeholder); i >= 0 {
 			return i
 		}
 		return slices.IndexFunc(stored, func(text string) bool { return c.hasMoved(text, p) })
@@ -39,9 +39,9 @@ func (c calendar) match(recorded string, parts []*part) {
 	for _, p := range parts {
 		switch i := moved(p); {
 		case isSame(p) && !haveAllMoved, i < 0 && p.isDate():
-			p.mask = ""
+			p.placeholder = ""
 		case i >= 0:
-			p.mask = stored[i]
+			p.placeholder = stored[i]
 		}
 	}
 }
@@ -51,12 +51,12 @@ func (c calendar) hasMoved(stored string, p *part) bool {
 	if offset, form, ok := offsetOf(stored); ok {
 		return form == p.form && c.hasOffset(p, offset)
 	}
-	s, ok := parseMoment(stored)
+	s, ok := parseTimestamp(stored)
 	if !ok || s.form != p.form {
 		return false
 	}
-	exact := func(m moment) moment { m.unit = 0; return m }
-	if (!s.isDate() || !p.isDate()) && exact(s).offsets(c.then.Epoch, c.then.Ended).overlaps(exact(p.moment).offsets(c.now.Epoch, c.now.Ended)) {
+	exact := func(m timestamp) timestamp { m.unit = 0; return m }
+	if (!s.isDate() || !p.isDate()) && exact(s).offsets(c.then.Epoch, c.then.Ended).overlaps(exact(p.timestamp).offsets(c.now.Epoch, c.now.Ended)) {
 		return true
 	}
 	// The service may count its days in UTC, in the zone of its machine, or always in that of the recording.
@@ -74,7 +74,7 @@ func (c calendar) hasMoved(stored string, p *part) bool {
 }
 
 // wall returns what a clock in the given zone shows at m, as a time in UTC.
-func (m moment) wall(zone time.Duration) time.Time {
+func (m timestamp) wall(zone time.Duration) time.Time {
 	if m.hasZone {
 		return m.at.UTC().Add(zone)
 	}
@@ -142,23 +142,23 @@ var otherDates = regexp.MustCompile(`(?i)((?:(?:mon|tue|wed|thu|fri|sat|sun)[a-z
 	`(?:(?:(?:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*|Q[1-4])[ ,./-]+(?:\d\d?,? )?)?)` +
 	`(\d*20\d\d)((?:0[1-9]|1[0-2])?(?:[./-][QW]?\d\d?\b){0,2}(?:,? \d\d?:\d\d\b)?\d*)`)
 
-// blur masks the year of such a date, if that is this one or the next, now or at the recording. On a later day, it masks all of the date.
-func (c calendar) blur(literal string) string {
+// replaceLooseDates masks the year of such a date, if that is this one or the next, now or at the recording. On a later day, it masks all of the date.
+func (c calendar) replaceLooseDates(literal string) string {
 	isLater := false
 	for _, zone := range []time.Duration{0, zoneOf(c.then.Ended), zoneOf(c.now.Ended)} {
 		isLater = isLater || !c.then.Epoch.Add(zone).Truncate(day).Equal(c.now.Ended.Add(zone).Truncate(day))
 	}
-	text, isBlurred := "", false
-	for _, p := range splitAt(storedTimes, unquote(literal), func(token string) []part { return []part{{kind: instant, text: token}} }) {
+	text, isReplaced := "", false
+	for _, p := range splitAt(storedTimes, unquote(literal), func(token string) []part { return []part{{kind: fixedTime, text: token}} }) {
 		if p.kind == plain {
 			p.text = otherDates.ReplaceAllStringFunc(p.text, func(date string) string {
 				m := otherDates.FindStringSubmatch(date)
 				year, _ := strconv.Atoi(m[2])
 				isNear := func(t time.Time) bool { return t.AddDate(0, -1, 0).Year() <= year && year <= t.Year()+1 }
-				if !isNear(c.then.Ended) && !isNear(c.now.Ended) || serials.MatchString(m[3]) {
+				if !isNear(c.then.Ended) && !isNear(c.now.Ended) || serialPattern.MatchString(m[3]) {
 					return date
 				}
-				if isBlurred = true; isLater {
+				if isReplaced = true; isLater {
 					return "<date>"
 				}
 				return m[1] + "<year>" + m[3]
@@ -166,7 +166,7 @@ func (c calendar) blur(literal string) string {
 		}
 		text += p.text
 	}
-	if !isBlurred {
+	if !isReplaced {
 		return literal
 	}
 	return Quote(text)

@@ -39,7 +39,7 @@ type Difference struct {
 
 // Excess returns by how much a changed number is too high, or 0 for any other difference.
 func (d Difference) Excess() float64 {
-	if !number.MatchString(d.Got) || !number.MatchString(d.Want) {
+	if !numberPattern.MatchString(d.Got) || !numberPattern.MatchString(d.Want) {
 		return 0
 	}
 	return valueOf(d.Got) - valueOf(d.Want)
@@ -48,7 +48,7 @@ func (d Difference) Excess() float64 {
 // Pattern returns what a test would list in Ignore to leave d out. That ends before a name with a UUID, which the next run lacks.
 func (d Difference) Pattern() string {
 	names := strings.Split(d.Field, ".")
-	if i := slices.IndexFunc(names, uuids.MatchString); i >= 0 {
+	if i := slices.IndexFunc(names, uuidPattern.MatchString); i >= 0 {
 		names = names[:i]
 	}
 	return strings.TrimSuffix(d.Source+"."+strings.Join(names, "."), ".")
@@ -59,8 +59,8 @@ func (d Difference) IsHeader() bool { return strings.HasPrefix(d.Field, headerPr
 
 // Lateness returns by how much a changed time is too late, or 0 for any other difference.
 func (d Difference) Lateness() time.Duration {
-	is, _, isMask := offsetOf(unquote(d.Got))
-	if should, _, ok := offsetOf(unquote(d.Want)); ok && isMask {
+	is, _, isPlaceholder := offsetOf(unquote(d.Got))
+	if should, _, ok := offsetOf(unquote(d.Want)); ok && isPlaceholder {
 		return is - should
 	}
 	a, isTime := timeOf(d.Got)
@@ -71,11 +71,11 @@ func (d Difference) Lateness() time.Duration {
 }
 
 // timeOf returns the time that is all of a literal.
-func timeOf(literal string) (moment, bool) {
-	if text := unquote(literal); text != "" && tokens.FindString(text) == text && !isUUID(text) {
-		return parseMoment(text)
+func timeOf(literal string) (timestamp, bool) {
+	if text := unquote(literal); text != "" && tokenPattern.FindString(text) == text && !isUUID(text) {
+		return parseTimestamp(text)
 	}
-	return moment{}, false
+	return timestamp{}, false
 }
 
 // isWithin reports whether a literal is the mask of a time that is at most the given duration from the present.
@@ -95,35 +95,35 @@ func (d Difference) IsDelay() bool { return isWithin(d.Got, day) && isWithin(d.W
 
 // Diff returns what keeps got from being want, sorted by source: topics come first, and inboxes and IDs last.
 // It leaves out the order of messages; see [Masks.Reordered].
-func (m *Placeholders) Diff(want, got Snapshot) []Difference {
-	if m.agreeFolded(want, got, func(want, got Snapshot) bool { return len(m.diff(want, got)) == 0 }) {
+func (ph *Placeholders) Diff(want, got Snapshot) []Difference {
+	if ph.agreeFolded(want, got, func(want, got Snapshot) bool { return len(ph.diff(want, got)) == 0 }) {
 		return nil
 	}
-	return m.diff(want.unfolded(), got.unfolded())
+	return ph.diff(want.unfolded(), got.unfolded())
 }
 
-func (m *Placeholders) diff(want, got Snapshot) []Difference {
-	a, b := m.split(want), m.split(got)
+func (ph *Placeholders) diff(want, got Snapshot) []Difference {
+	a, b := ph.split(want), ph.split(got)
 	matchTimes(a, b)
-	masked, copies := render(b, ownMask), map[key][]bool{}
-	for _, i := range copiesIn(b) {
-		k := withoutNumbers(masked[i : i+1])[0].key()
-		copies[k] = append(copies[k], m.hasID(b[i], got))
+	rendered, duplicates := render(b, ownPlaceholder), map[entryKey][]bool{}
+	for _, i := range duplicatesIn(b) {
+		k := withoutNumbers(rendered[i : i+1])[0].key()
+		duplicates[k] = append(duplicates[k], ph.hasID(b[i], got))
 	}
-	return diff(render(a, ownMask), masked, copies)
+	return diff(render(a, ownPlaceholder), rendered, duplicates)
 }
 
-// A key identifies equal entries.
-type key struct{ source, row string }
+// A entryKey identifies equal entries.
+type entryKey struct{ source, row string }
 
-func (e Entry) key() key { return key{e.Source, e.Row.String()} }
+func (e Entry) key() entryKey { return entryKey{e.Source, e.Row.String()} }
 
 // subtract returns the entries that a has and b lacks, and those that b has and a lacks, in order.
 // A row that one of them removes counts as one that the other has.
 func subtract(a, b Snapshot) (onlyA, onlyB Snapshot) {
-	counts, entries := map[key]int{}, map[key]Entry{}
-	count := func(r Snapshot, sign int) {
-		for _, e := range r {
+	counts, entries := map[entryKey]int{}, map[entryKey]Entry{}
+	count := func(snap Snapshot, sign int) {
+		for _, e := range snap {
 			k := e.key()
 			if entries[k] = (Entry{Source: e.Source, Row: e.Row}); e.IsRemoved {
 				counts[k] -= sign
@@ -134,11 +134,11 @@ func subtract(a, b Snapshot) (onlyA, onlyB Snapshot) {
 	}
 	count(a, 1)
 	count(b, -1)
-	var keys []key
+	var keys []entryKey
 	for k := range counts {
 		keys = append(keys, k)
 	}
-	slices.SortFunc(keys, func(x, y key) int { return cmp.Or(cmp.Compare(x.source, y.source), cmp.Compare(x.row, y.row)) })
+	slices.SortFunc(keys, func(x, y entryKey) int { return cmp.Or(cmp.Compare(x.source, y.source), cmp.Compare(x.row, y.row)) })
 	for _, k := range keys {
 		for range counts[k] {
 			onlyA = append(onlyA, entries[k])
@@ -151,18 +151,18 @@ func subtract(a, b Snapshot) (onlyA, onlyB Snapshot) {
 }
 
 // diff compares masked results. copies has an element for each entry of got that repeats another, which says whether that has an ID.
-func diff(want, got Snapshot, copies map[key][]bool) []Difference {
+func diff(want, got Snapshot, duplicates map[entryKey][]bool) []Difference {
 	missing, surplus := subtract(withoutNumbers(want), withoutNumbers(got))
 	list := misplacedIDs(want, got)
 	var extra Snapshot
 	for _, e := range surplus {
-		if k := e.key(); len(copies[k]) > 0 {
+		if k := e.key(); len(duplicates[k]) > 0 {
 			d := Difference{Kind: Duplicate, Source: e.Source, Text: describe(e, "", "gets a second copy of", "takes effect twice with")}
 			kind, name, _ := strings.Cut(e.Source, ":")
-			d.Name, d.HasID = "copies of "+name, copies[k][0] && kind+":" == TopicPrefix // only an idempotency key tells a host of a copy
+			d.Name, d.HasID = "copies of "+name, duplicates[k][0] && kind+":" == TopicPrefix // only an idempotency key tells a host of a copy
 			d.HasNamedID = d.HasID && slices.ContainsFunc(sortedKeys(e.Row), words.MessageID.MatchString)
 			list = append(list, d)
-			copies[k] = copies[k][1:]
+			duplicates[k] = duplicates[k][1:]
 		} else {
 			extra = append(extra, e)
 		}

@@ -33,15 +33,15 @@ func (f *GoldenFile) HasMessages(ignored Filter) bool {
 
 // Unknown selects what did not exist when f was recorded: tables, columns, and the ID and the headers of a topic's messages.
 func (f *GoldenFile) Unknown() Filter {
-	known := map[word]bool{}
-	topOf := func(source, field string) word {
+	known := map[fieldText]bool{}
+	topOf := func(source, field string) fieldText {
 		if IsTable(source) {
 			field, _, _ = strings.Cut(field, ".")
 		}
-		return word{source, field}
+		return fieldText{source, field}
 	}
 	for _, e := range f.entries {
-		known[word{e.Source, ""}] = true
+		known[fieldText{e.Source, ""}] = true
 		for field := range e.Row {
 			known[topOf(e.Source, field)] = true
 		}
@@ -50,7 +50,7 @@ func (f *GoldenFile) Unknown() Filter {
 		if IsTable(source) {
 			return !known[topOf(source, field)] && !slices.Contains(f.unchanged, source)
 		}
-		return (field == idField || strings.HasPrefix(field, headerPrefix)) && !known[word{source, field}]
+		return (field == idField || strings.HasPrefix(field, headerPrefix)) && !known[fieldText{source, field}]
 	}
 }
 

@@ -63,8 +63,8 @@ func isSent(source string) bool {
 }
 
 // TableNamed returns the source of r that a statement may mean by the given name.
-func TableNamed(name string, r Snapshot) string {
-	for _, source := range r.Sources() {
+func TableNamed(name string, snap Snapshot) string {
+	for _, source := range snap.Sources() {
 		if strings.EqualFold(source, strings.TrimPrefix(name, "public.")) || IsTable(source) && strings.HasSuffix(source, "."+name) {
 			return source
 		}
@@ -73,7 +73,7 @@ func TableNamed(name string, r Snapshot) string {
 }
 
 // Without returns r without what the filters select.
-func (r Snapshot) Without(filters ...Filter) (rest Snapshot) {
+func (snap Snapshot) Without(filters ...Filter) (rest Snapshot) {
 	isSelected := func(source, field string) bool {
 		for _, selects := range filters {
 			if selects(source, field) {
@@ -82,7 +82,7 @@ func (r Snapshot) Without(filters ...Filter) (rest Snapshot) {
 		}
 		return false
 	}
-	for _, e := range r {
+	for _, e := range snap {
 		if isSelected(e.Source, "") {
 			continue
 		}

@@ -58,7 +58,7 @@ func FuzzDecode(f *testing.F) {
 // FuzzCompareWithGoldenFile checks that a final state can be compared with any golden file that
 // Decode accepts, and that each difference has a name and a description.
 func FuzzCompareWithGoldenFile(f *testing.F) {
-	recorder, final := stored.recorder()
+	recorder, final := everyPlaceholder.recorder()
 	fuzztest.RunN(f, 150, []string{version1File, version2File}, func(t *testing.T, data []byte) {
 		file, err := Decode("name", data)
 		if err != nil {
@@ -153,17 +153,17 @@ func FuzzTimes(f *testing.F) {
 	}
 	clock := clockAt(start)
 	fuzztest.RunN(f, 1500, seeds, func(t *testing.T, text string) {
-		for _, token := range slices.DeleteFunc(tokens.FindAllString(text, -1), isUUID) {
-			m, ok := parseMoment(token)
+		for _, token := range slices.DeleteFunc(tokenPattern.FindAllString(text, -1), isUUID) {
+			m, ok := parseTimestamp(token)
 			if !ok {
 				continue
 			}
 			standard := m.at.Format(time.RFC3339Nano)
-			if again, ok := parseMoment(standard); !ok || !again.at.Equal(m.at) {
+			if again, ok := parseTimestamp(standard); !ok || !again.at.Equal(m.at) {
 				t.Errorf("%s is read as %s, and that as %v", token, standard, again.at)
 			}
 			offsets := m.offsets(clock.Began, clock.Ended)
-			name := offsets.mask(m.form)
+			name := offsets.placeholder(m.form)
 			if offset, form, ok := offsetOf(name); !ok || form != m.form || !offsets.has(offset) {
 				t.Errorf("%s has the offsets %v, but the placeholder %s", token, offsets, name)
 			}

@@ -14,10 +14,10 @@ import (
 // event that has the ID of no row differs from one that has. If a home has several IDs, each in a row of
 // its own, they also get numbers, as in <new orders.id#2>. Two results must then be equal under one renumbering.
 
-var numbered = regexp.MustCompile(`<new ([^<>]*)#(\w+)>`)
+var numberedID = regexp.MustCompile(`<new ([^<>]*)#(\w+)>`)
 
 // nameIDs gives each generated part its mask.
-func nameIDs(rows []row) {
+func nameIDs(rows []splitEntry) {
 	type use struct {
 		*part
 		field, row string
@@ -30,7 +30,7 @@ func nameIDs(rows []row) {
 			}
 		}
 	}
-	uses, order := map[word][]use{}, []word(nil)
+	uses, order := map[fieldText][]use{}, []fieldText(nil)
 	for _, r := range rows {
 		text := ""
 		for _, name := range sortedKeys(r.parts) {
@@ -50,21 +50,21 @@ func nameIDs(rows []row) {
 	rank := func(u use) string {
 		return fmt.Sprintf("%t %t %t %3d %s", !u.isWhole, !IsTable(u.field), !strings.HasSuffix(u.field, ".id"), len(u.field), u.field)
 	}
-	byHome, isShared := map[string][]word{}, map[string]bool{}
+	byOrigin, isShared := map[string][]fieldText{}, map[string]bool{}
 	for _, id := range order {
-		home := slices.MinFunc(uses[id], func(a, b use) int { return strings.Compare(rank(a), rank(b)) })
-		byHome[home.field] = append(byHome[home.field], id)
+		origin := slices.MinFunc(uses[id], func(a, b use) int { return strings.Compare(rank(a), rank(b)) })
+		byOrigin[origin.field] = append(byOrigin[origin.field], id)
 		// It may be that of a process or a batch, which a fault changes.
-		isShared[home.field] = isShared[home.field] || id.field != "" || slices.ContainsFunc(uses[id], func(u use) bool { return u.field == home.field && u.row != home.row })
+		isShared[origin.field] = isShared[origin.field] || id.field != "" || slices.ContainsFunc(uses[id], func(u use) bool { return u.field == origin.field && u.row != origin.row })
 		for _, u := range uses[id] {
-			u.hasHome = home.isWhole
+			u.hasOrigin = origin.isWhole
 		}
 	}
-	for home, ids := range byHome {
+	for origin, ids := range byOrigin {
 		for i, id := range ids {
 			for _, u := range uses[id] {
-				if u.mask = "<new " + home + ">"; len(ids) > 1 && !isShared[home] {
-					u.mask = fmt.Sprintf("<new %s#%d>", home, i+1)
+				if u.placeholder = "<new " + origin + ">"; len(ids) > 1 && !isShared[origin] {
+					u.placeholder = fmt.Sprintf("<new %s#%d>", origin, i+1)
 				}
 			}
 		}
@@ -73,32 +73,34 @@ func nameIDs(rows []row) {
 
 // identity returns what the parts with the same ID share. A text that two fields may have by chance belongs to its field,
 // unless it is a number that some field has by itself.
-func identity(field, text string, isWhole bool) word {
+func identity(field, text string, isWhole bool) fieldText {
 	switch {
 	case strings.Trim(text, "0123456789") == "" && (isWhole || len(text) >= 4):
-		return word{text: strings.TrimLeft(text, "0")}
+		return fieldText{text: strings.TrimLeft(text, "0")}
 	case len(text) < 8, strings.Contains(text, ":"):
-		return word{field, text}
+		return fieldText{field, text}
 	case isUUID(text):
-		return word{text: strings.ToLower(text)}
+		return fieldText{text: strings.ToLower(text)}
 	}
-	return word{text: text}
+	return fieldText{text: text}
 }
 
 // renumber replaces the number of each ID in r. An empty one is left out.
-func renumber(r Snapshot, with func(mask, home string) string) Snapshot {
-	return r.rewrite(func(e Entry, name string) string {
+func renumber(snap Snapshot, with func(placeholder, origin string) string) Snapshot {
+	return snap.rewrite(func(e Entry, name string) string {
 		if !strings.Contains(e.Row[name], "#") {
 			return e.Row[name]
 		}
-		return numbered.ReplaceAllStringFunc(e.Row[name], func(mask string) string {
-			home := mask[len("<new "):strings.LastIndexByte(mask, '#')]
-			return "<new " + strings.TrimSuffix(home+"#"+with(mask, home), "#") + ">"
+		return numberedID.ReplaceAllStringFunc(e.Row[name], func(placeholder string) string {
+			origin := placeholder[len("<new "):strings.LastIndexByte(placeholder, '#')]
+			return "<new " + strings.TrimSuffix(origin+"#"+with(placeholder, origin), "#") + ">"
 		})
 	})
 }
 
-func withoutNumbers(r Snapshot) Snapshot { return renumber(r, func(_, _ string) string { return "" }) }
+func withoutNumbers(snap Snapshot) Snapshot {
+	return renumber(snap, func(_, _ string) string { return "" })
+}
 
 // misplacedIDs returns the fields of got whose IDs no renumbering turns into those of want.
 //
@@ -106,25 +108,25 @@ func withoutNumbers(r Snapshot) Snapshot { return renumber(r, func(_, _ string) 
 // again wherever the ID of its row occurs. Each number is replaced by a hash of the entries around it. Equal
 // results then stay equal. First those are only the rows at its home, which shows best which field is wrong.
 func misplacedIDs(want, got Snapshot) []Difference {
-	sides, homes := []Snapshot{want, got}, map[string]int{}
-	for side, r := range sides {
-		renumber(r, func(_, home string) string { homes[home] |= 1 << side; return "" })
+	sides, origins := []Snapshot{want, got}, map[string]int{}
+	for side, snap := range sides {
+		renumber(snap, func(_, origin string) string { origins[origin] |= 1 << side; return "" })
 	}
-	if len(homes) == 0 {
+	if len(origins) == 0 {
 		return nil
 	}
 	onlyWant, onlyGot := subtract(withoutNumbers(want), withoutNumbers(got))
-	isUnequal := map[key]bool{}
+	isUnequal := map[entryKey]bool{}
 	for _, e := range slices.Concat(onlyWant, onlyGot) {
 		isUnequal[e.key()] = true
 	}
-	for side, r := range sides {
-		r = slices.DeleteFunc(slices.Clone(r), func(e Entry) bool { return e.IsRemoved || isUnequal[withoutNumbers(Snapshot{e})[0].key()] })
-		sides[side] = renumber(r, func(mask, home string) string {
-			if homes[home] != 3 {
+	for side, snap := range sides {
+		snap = slices.DeleteFunc(slices.Clone(snap), func(e Entry) bool { return e.IsRemoved || isUnequal[withoutNumbers(Snapshot{e})[0].key()] })
+		sides[side] = renumber(snap, func(placeholder, origin string) string {
+			if origins[origin] != 3 {
 				return ""
 			}
-			return numbered.FindStringSubmatch(mask)[2]
+			return numberedID.FindStringSubmatch(placeholder)[2]
 		})
 	}
 	for _, depth := range []int{0, 3} {
@@ -136,13 +138,13 @@ func misplacedIDs(want, got Snapshot) []Difference {
 }
 
 // hashIDs numbers each ID by the entries that are up to depth links away from it, or with 0 by those at its home.
-func hashIDs(r Snapshot, depth int) Snapshot {
-	hashed := withoutNumbers(r)
+func hashIDs(snap Snapshot, depth int) Snapshot {
+	hashed := withoutNumbers(snap)
 	for range max(1, depth) {
 		sums := map[string]uint64{}
-		for i, e := range r {
+		for i, e := range snap {
 			for name, literal := range e.Row {
-				for _, m := range numbered.FindAllStringSubmatch(literal, -1) {
+				for _, m := range numberedID.FindAllStringSubmatch(literal, -1) {
 					if h := fnv.New64a(); depth > 0 || m[1] == e.Source+"."+name {
 						fmt.Fprint(h, name, hashed[i].key())
 						sums[m[0]] += h.Sum64()
@@ -150,28 +152,28 @@ func hashIDs(r Snapshot, depth int) Snapshot {
 				}
 			}
 		}
-		hashed = renumber(r, func(mask, _ string) string { return fmt.Sprint(sums[mask]) })
+		hashed = renumber(snap, func(placeholder, _ string) string { return fmt.Sprint(sums[placeholder]) })
 	}
 	return hashed
 }
 
 // describeMisplaced names the fields in which entries differ that are equal without their numbers. A home is named only if nothing else is.
 func describeMisplaced(missing, extra Snapshot) []Difference {
-	byHome := map[bool][]Difference{}
+	byOrigin := map[bool][]Difference{}
 	bare := withoutNumbers(extra)
 	for i, e := range withoutNumbers(missing) {
 		j := slices.IndexFunc(bare, func(other Entry) bool { return other.key() == e.key() })
 		for _, name := range sortedKeys(e.Row) {
 			if field := e.Source + "." + name; j >= 0 && missing[i].Row[name] != extra[j].Row[name] {
-				isHome := e.Row[name] == Quote("<new "+field+">")
-				byHome[isHome] = append(byHome[isHome], Difference{
+				isOrigin := e.Row[name] == Quote("<new "+field+">")
+				byOrigin[isOrigin] = append(byOrigin[isOrigin], Difference{
 					Kind: Changed, Source: e.Source, Field: name, Name: field, Text: fmt.Sprintf("%s has the ID of another row than it should, in %s", field, Short(e.Row.String())),
 				})
 			}
 		}
 	}
-	if len(byHome[false]) > 0 {
-		return byHome[false]
+	if len(byOrigin[false]) > 0 {
+		return byOrigin[false]
 	}
-	return byHome[true]
+	return byOrigin[true]
 }

@@ -10,11 +10,11 @@ import (
 // A large array or object of small parts stays folded: its JSON is one literal. If two results are equal with such literals,
 // and nothing in those is masked, they are equal. In any other case they are unfolded, so that no verdict depends on a size.
 
-// large is the least size of a large literal.
-const large = 4096
+// foldSize is the least size of a large literal.
+const foldSize = 4096
 
 func isFolded(literal string) bool {
-	return len(literal) >= large && (literal[0] == '{' || literal[0] == '[')
+	return len(literal) >= foldSize && (literal[0] == '{' || literal[0] == '[')
 }
 
 // unfoldedIf returns r with the fields of each folded literal whose name is selected.
@@ -32,19 +32,21 @@ func (r Row) unfoldedIf(is func(name string) bool) Row {
 
 func (r Row) unfolded() Row { return r.unfoldedIf(func(string) bool { return true }) }
 
-func (r Snapshot) unfoldedIf(is func(source, name string) bool) Snapshot {
-	r = slices.Clone(r)
-	for i, e := range r {
-		r[i].Row = e.Row.unfoldedIf(func(name string) bool { return is(e.Source, name) })
+func (snap Snapshot) unfoldedIf(is func(source, name string) bool) Snapshot {
+	snap = slices.Clone(snap)
+	for i, e := range snap {
+		snap[i].Row = e.Row.unfoldedIf(func(name string) bool { return is(e.Source, name) })
 	}
-	return r
+	return snap
 }
 
-func (r Snapshot) unfolded() Snapshot { return r.unfoldedIf(func(_, _ string) bool { return true }) }
+func (snap Snapshot) unfolded() Snapshot {
+	return snap.unfoldedIf(func(_, _ string) bool { return true })
+}
 
 // Exposed returns r with each field that one of the patterns may select. [Result.Without] does not see those in a folded literal.
-func (r Snapshot) Exposed(patterns []string) Snapshot {
-	return r.unfoldedIf(func(source, name string) bool {
+func (snap Snapshot) Exposed(patterns []string) Snapshot {
+	return snap.unfoldedIf(func(source, name string) bool {
 		below := source + "." + name + "."
 		return slices.ContainsFunc(patterns, func(pattern string) bool {
 			at := strings.IndexAny(pattern, `*?[\`)
@@ -53,38 +55,38 @@ func (r Snapshot) Exposed(patterns []string) Snapshot {
 	})
 }
 
-// isInert reports whether a literal of e is large, and has nothing that is masked. The caller holds m.mu.
-func (m *Placeholders) isInert(e Entry, name string) bool {
+// isConstant reports whether a literal of e is large, and has nothing that is masked. The caller holds m.mu.
+func (ph *Placeholders) isConstant(e Entry, name string) bool {
 	literal := e.Row[name]
-	if len(literal) < large {
+	if len(literal) < foldSize {
 		return false
 	}
-	w := word{e.Source + "." + name, literal}
-	if _, isKnown := m.inert.Load(w); isKnown {
+	w := fieldText{e.Source + "." + name, literal}
+	if _, isKnown := ph.constants.Load(w); isKnown {
 		return true
 	}
-	isInert := true
+	isConstant := true
 	for field, literal := range (Row{name: literal}).unfolded() {
 		field = e.Source + "." + field
-		isInert = isInert && m.isStable(field, literal) && !slices.ContainsFunc(m.partsOf(field, literal, e.Clock), func(p part) bool { return p.kind >= reading })
+		isConstant = isConstant && ph.isStable(field, literal) && !slices.ContainsFunc(ph.partsOf(field, literal, e.Clock), func(p part) bool { return p.kind >= clockTime })
 	}
-	if isInert { // any other may be new in each run
-		m.inert.Store(w, true)
+	if isConstant { // any other may be new in each run
+		ph.constants.Store(w, true)
 	}
-	return isInert
+	return isConstant
 }
 
 // agreeFolded reports whether two results have folded literals, and agree with those as they are.
-func (m *Placeholders) agreeFolded(want, got Snapshot, agree func(want, got Snapshot) bool) bool {
-	m.mu.RLock()
-	hasFolded, isInert := false, true
+func (ph *Placeholders) agreeFolded(want, got Snapshot, agree func(want, got Snapshot) bool) bool {
+	ph.mu.RLock()
+	hasFolded, isConstant := false, true
 	for _, e := range slices.Concat(want, got) {
 		for name, literal := range e.Row {
 			if isFolded(literal) {
-				hasFolded, isInert = true, isInert && m.isInert(e, name)
+				hasFolded, isConstant = true, isConstant && ph.isConstant(e, name)
 			}
 		}
 	}
-	m.mu.RUnlock()
-	return hasFolded && isInert && agree(want, got)
+	ph.mu.RUnlock()
+	return hasFolded && isConstant && agree(want, got)
 }

@@ -18,14 +18,14 @@ func TestLarge(t *testing.T) {
 		{name: "a time from the clock", first: "1, " + at(0, 0), second: "1, " + at(1, 0), got: "1, " + at(2, 0)},
 		{name: "the time of the first run", first: "1, " + at(0, 0), second: "1, " + at(1, 0), got: "1, " + at(0, 0), want: "t.body.items.0"},
 	} {
-		for _, size := range []int{1, large} {
+		for _, size := range []int{1, foldSize} {
 			read := func(values string) Snapshot {
 				id, item, _ := strings.Cut(values, ", ")
 				row := fmt.Sprintf(`{"id": %s, "body": {"items": [%s%s]}}`, id, item, strings.Repeat(`, "x"`, size))
 				patterns := strings.Fields(test.ignored)
 				return Seed{}.Changes(map[string][]string{"t": {row}}).Exposed(patterns).Without(Patterns(patterns))
 			}
-			if fields := len(read(test.got)[0].Row); size == large && (fields == 2) != (test.ignored == "") {
+			if fields := len(read(test.got)[0].Row); size == foldSize && (fields == 2) != (test.ignored == "") {
 				t.Errorf("%s: the row has %d fields", test.name, fields)
 			}
 			if got := compare(nil, "", read(test.first), read(test.second), read(test.got)); got != test.want {

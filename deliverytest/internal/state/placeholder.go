@@ -28,18 +28,18 @@ type Placeholders struct {
 	seeded map[string]bool
 
 	mu     sync.RWMutex
-	seen   map[word]frequency
-	fields map[string]habit
+	seen   map[fieldText]frequency
+	fields map[string]fieldProfile
 	// fixed holds the times that no run has taken from its clock.
 	fixed map[time.Time]bool
 	// unordered holds the topics whose messages have no fixed order.
 	unordered map[string]bool
-	// inert holds each word for which [Masks.isInert] has held since the last run was learned.
-	inert *sync.Map
+	// constants holds each word for which [Masks.isInert] has held since the last run was learned.
+	constants *sync.Map
 }
 
-// A word is a literal of a field, or a piece of one. The name of the field includes its source, and is empty for a UUID.
-type word struct{ field, text string }
+// A fieldText is a literal of a field, or a piece of one. The name of the field includes its source, and is empty for a UUID.
+type fieldText struct{ field, text string }
 
 // A frequency says how many undisturbed runs have had a word.
 type frequency int
@@ -51,55 +51,57 @@ const (
 	always
 )
 
-// A habit says how the values of a field differ between undisturbed runs.
-type habit struct {
-	// moves is set if its times follow the clock, and varies if it has generated words. isOpaque is set if those are bytes with nothing in common.
-	moves, varies, isOpaque bool
-	amounts                 []spread
+// A fieldProfile says how the values of a field differ between undisturbed runs.
+type fieldProfile struct {
+	// followsClock is set if its times follow the clock, and varies if it has generated words. isOpaque is set if those are bytes with nothing in common.
+	followsClock, varies, isOpaque bool
+	amounts                        []amountRange
 	// isStableHeader is set for a header in which nothing but a time differs. No other is compared.
 	isStableHeader bool
 }
 
-// A spread holds the values of a number that depends a little on the clock, such as a fee by the second.
-type spread struct{ lo, hi float64 }
+// A amountRange holds the values of a number that depends a little on the clock, such as a fee by the second.
+type amountRange struct{ lo, hi float64 }
 
-func (s spread) mask() string { return fmt.Sprintf("<about %.6g>", (s.lo+s.hi)/2) }
+func (s amountRange) placeholder() string { return fmt.Sprintf("<about %.6g>", (s.lo+s.hi)/2) }
 
 // NewPlaceholders returns masks that keep the values of the seed, and those in the text of the messages.
 func NewPlaceholders(seed map[string][]string, messages string) *Placeholders {
-	m := &Placeholders{
+	ph := &Placeholders{
 		messages: messages, given: map[string]bool{}, seeded: map[string]bool{},
-		seen: map[word]frequency{}, fields: map[string]habit{}, fixed: map[time.Time]bool{}, unordered: map[string]bool{}, inert: new(sync.Map),
+		seen: map[fieldText]frequency{}, fields: map[string]fieldProfile{}, fixed: map[time.Time]bool{}, unordered: map[string]bool{}, constants: new(sync.Map),
 	}
 	keep := func(text string, isMessage bool) {
-		for _, token := range tokens.FindAllString(text, -1) {
+		for _, token := range tokenPattern.FindAllString(text, -1) {
 			if isUUID(token) {
-				m.given[strings.ToLower(token)] = true
-			} else if t, ok := parseMoment(token); ok {
-				m.fixed[t.at.UTC()] = true
-				m.given[t.at.UTC().String()] = m.given[t.at.UTC().String()] || isMessage
+				ph.given[strings.ToLower(token)] = true
+			} else if t, ok := parseTimestamp(token); ok {
+				ph.fixed[t.at.UTC()] = true
+				ph.given[t.at.UTC().String()] = ph.given[t.at.UTC().String()] || isMessage
 			}
 		}
 	}
 	keep(messages, true)
 	for _, e := range (Seed{}).Changes(seed).unfolded() {
 		for name, literal := range e.Row {
-			if w := (word{e.Source + "." + name, literal}); m.seen[w] == never {
-				m.seen[w], m.seeded[literal] = always, true
+			if w := (fieldText{e.Source + "." + name, literal}); ph.seen[w] == never {
+				ph.seen[w], ph.seeded[literal] = always, true
 				keep(literal, false)
 			}
 		}
 	}
-	return m
+	return ph
 }
 
-func (m *Placeholders) isStable(field, text string) bool { return m.seen[word{field, text}] == always }
+func (ph *Placeholders) isStable(field, text string) bool {
+	return ph.seen[fieldText{field, text}] == always
+}
 
 // FixedTimes returns the times after the given one that come from the seed or a message.
-func (m *Placeholders) FixedTimes(after time.Time) (times []time.Time) {
-	m.mu.RLock()
-	defer m.mu.RUnlock()
-	for t := range m.fixed {
+func (ph *Placeholders) FixedTimes(after time.Time) (times []time.Time) {
+	ph.mu.RLock()
+	defer ph.mu.RUnlock()
+	for t := range ph.fixed {
 		if t.After(after) {
 			times = append(times, t)
 		}
@@ -122,9 +124,9 @@ func (s sample) size() (n int) {
 	return n
 }
 
-func samplesOf(results []Snapshot) map[string]sample {
+func samplesOf(snapshots []Snapshot) map[string]sample {
 	samples := map[string]sample{}
-	for _, e := range slices.Concat(results...).unfolded() {
+	for _, e := range slices.Concat(snapshots...).unfolded() {
 		for name, literal := range e.Row {
 			field := e.Source + "." + name
 			if samples[field] == nil {
@@ -147,59 +149,59 @@ func (s sample) without(other sample) []string {
 
 // Learn compares the results of the first undisturbed run with those of another, after each message.
 // If they still differ afterwards, the code is not repeatable.
-func (m *Placeholders) Learn(first, other []Snapshot) {
+func (ph *Placeholders) Learn(first, other []Snapshot) {
 	a, b := samplesOf(first), samplesOf(other)
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.count(vocabulary(a, b), vocabulary(b, a))
+	ph.mu.Lock()
+	defer ph.mu.Unlock()
+	ph.count(vocabulary(a, b), vocabulary(b, a))
 	for field := range a {
-		f, isKnown := m.fields[field]
-		f.moves = f.moves || moves(a[field], b[field])
-		m.fields[field] = f
-		differing := slices.DeleteFunc(a[field].without(b[field]), func(literal string) bool { return !m.hasNewWord(field, literal, a[field][literal].Clock) })
+		f, isKnown := ph.fields[field]
+		f.followsClock = f.followsClock || timesFollowClock(a[field], b[field])
+		ph.fields[field] = f
+		differing := slices.DeleteFunc(a[field].without(b[field]), func(literal string) bool { return !ph.hasNewWord(field, literal, a[field][literal].Clock) })
 		switch {
 		case strings.Contains(field, "."+headerPrefix):
 			hasNewID := func(literal string) bool {
-				return slices.ContainsFunc(m.cut(field, literal, unquote(literal), a[field][literal].Clock, false), func(p part) bool { return p.kind == generated })
+				return slices.ContainsFunc(ph.splitTokens(field, literal, unquote(literal), a[field][literal].Clock, false), func(p part) bool { return p.kind == generated })
 			}
 			f.isStableHeader = (f.isStableHeader || !isKnown) && len(differing) == 0 && !slices.ContainsFunc(sortedKeys(a[field]), hasNewID)
 		case a[field].size() == b[field].size(): // the values of a missing row are not generated
 			f.learn(differing, a[field], b[field])
 		}
-		m.fields[field] = f
+		ph.fields[field] = f
 	}
-	m.inert = new(sync.Map)
-	for _, r := range m.splitLocked(slices.Concat(first...).unfolded()) {
+	ph.constants = new(sync.Map)
+	for _, r := range ph.splitLocked(slices.Concat(first...).unfolded()) {
 		r.each(func(_ string, p *part) {
-			if p.kind == instant && p.unit == 0 {
-				m.fixed[p.at.UTC()] = true
+			if p.kind == fixedTime && p.unit == 0 {
+				ph.fixed[p.at.UTC()] = true
 			}
 		})
 	}
 }
 
 // vocabulary counts the words of a run. It splits only the fields in which the other run differs.
-func vocabulary(samples, other map[string]sample) map[word]int {
-	all := map[word]int{}
+func vocabulary(samples, other map[string]sample) map[fieldText]int {
+	all := map[fieldText]int{}
 	for field, s := range samples {
 		differs := len(s.without(other[field]))+len(other[field].without(s)) > 0
 		for literal, o := range s {
 			text, own := wordsOf(literal), []string{literal}
-			for _, token := range tokens.FindAllString(text, -1) {
-				own, all[word{"", token}] = append(own, token), 1
+			for _, token := range tokenPattern.FindAllString(text, -1) {
+				own, all[fieldText{"", token}] = append(own, token), 1
 			}
 			if !differs {
 				text = ""
 			}
-			for _, w := range wordPattern.FindAllString(text+" "+tokens.ReplaceAllString(text, " "), -1) {
-				own = append(append(own, w, outline(w)), serials.FindAllString(w, -1)...)
-				for _, i := range joints(w) {
+			for _, w := range wordPattern.FindAllString(text+" "+tokenPattern.ReplaceAllString(text, " "), -1) {
+				own = append(append(own, w, withoutSerials(w)), serialPattern.FindAllString(w, -1)...)
+				for _, i := range separators(w) {
 					own = append(own, w[:i+1], w[i:])
 				}
 			}
 			slices.Sort(own)
 			for _, w := range slices.Compact(own) {
-				all[word{field, w}] += o.count
+				all[fieldText{field, w}] += o.count
 			}
 		}
 	}
@@ -207,23 +209,23 @@ func vocabulary(samples, other map[string]sample) map[word]int {
 }
 
 // count takes a word for shared if as many values have it in both runs. A clock may tick between two rows of one run, and not of the other.
-func (m *Placeholders) count(a, b map[word]int) {
-	for _, side := range []map[word]int{a, b} {
+func (ph *Placeholders) count(a, b map[fieldText]int) {
+	for _, side := range []map[fieldText]int{a, b} {
 		for w := range side {
 			switch isShared := a[w] == b[w]; {
-			case m.seen[w] == never && isShared:
-				m.seen[w] = always
-			case m.seen[w] == never:
-				m.seen[w] = sometimes
-			case m.seen[w] == always && !isShared:
-				m.seen[w] = formerly
+			case ph.seen[w] == never && isShared:
+				ph.seen[w] = always
+			case ph.seen[w] == never:
+				ph.seen[w] = sometimes
+			case ph.seen[w] == always && !isShared:
+				ph.seen[w] = formerly
 			}
 		}
 	}
 }
 
-// moves reports whether two runs have different times in a field. A number counts only if it has kept its offset from the clock.
-func moves(a, b sample) bool {
+// timesFollowClock reports whether two runs have different times in a field. A number counts only if it has kept its offset from the clock.
+func timesFollowClock(a, b sample) bool {
 	var numbers [2][]interval
 	for side, s := range []sample{a, b} {
 		other := []sample{b, a}[side]
@@ -232,11 +234,11 @@ func moves(a, b sample) bool {
 			shared += " " + wordsOf(literal)
 		}
 		for _, literal := range s.without(other) {
-			for _, token := range tokens.FindAllString(wordsOf(literal), -1) {
+			for _, token := range tokenPattern.FindAllString(wordsOf(literal), -1) {
 				if isUUID(token) || strings.Contains(shared, token) {
 					continue
 				}
-				if t, ok := parseMoment(token); ok && !t.isNumber {
+				if t, ok := parseTimestamp(token); ok && !t.isNumber {
 					return true
 				} else if c := s[literal].Clock; ok && t.at.Sub(c.Ended).Abs() < 400*day { // a snowflake ID grows too, but is years away
 					numbers[side] = append(numbers[side], t.offsets(c.Epoch, c.Ended))
@@ -248,27 +250,27 @@ func moves(a, b sample) bool {
 }
 
 // hasNewWord reports whether a literal that only one run has differs in more than its UUIDs and times.
-func (m *Placeholders) hasNewWord(field, literal string, c Clock) bool {
+func (ph *Placeholders) hasNewWord(field, literal string, c Clock) bool {
 	text := unquote(literal)
-	return bytesOf(text) != nil || slices.ContainsFunc(m.cut(field, literal, text, c, true), func(p part) bool {
-		return p.kind == plain && slices.ContainsFunc(wordPattern.FindAllString(p.text, -1), func(w string) bool { return !m.isStable(field, w) })
+	return bytesOf(text) != nil || slices.ContainsFunc(ph.splitTokens(field, literal, text, c, true), func(p part) bool {
+		return p.kind == plain && slices.ContainsFunc(wordPattern.FindAllString(p.text, -1), func(w string) bool { return !ph.isStable(field, w) })
 	})
 }
 
-var number = regexp.MustCompile(`^(?:-?\d+(?:\.\d+)?|"-?\d+\.\d+"|"\d{1,3}")$`)
+var numberPattern = regexp.MustCompile(`^(?:-?\d+(?:\.\d+)?|"-?\d+\.\d+"|"\d{1,3}")$`)
 
 // learn explains the given literals, which the sample a of a field has, and b lacks.
-func (f *habit) learn(literals []string, a, b sample) {
+func (f *fieldProfile) learn(literals []string, a, b sample) {
 	var amounts []float64
 	for _, literal := range literals {
 		switch raw := bytesOf(unquote(literal)); {
 		case raw != nil:
 			isAlike := func(other string) bool {
 				second := bytesOf(unquote(other))
-				return isMessage(raw) && isMessage(second) || shareBytes(raw, second)
+				return isProtobuf(raw) && isProtobuf(second) || shareBytes(raw, second)
 			}
 			f.varies, f.isOpaque = true, f.isOpaque || !f.varies && !slices.ContainsFunc(b.without(a), isAlike)
-		case number.MatchString(literal) && !isID(literal, a, b):
+		case numberPattern.MatchString(literal) && !isID(literal, a, b):
 			amounts = append(amounts, valueOf(literal))
 		case !words.StatusValue.MatchString(literal) || words.Unpronounceable.MatchString(literal):
 			f.varies = true
@@ -276,7 +278,7 @@ func (f *habit) learn(literals []string, a, b sample) {
 	}
 	var others []float64
 	for _, literal := range b.without(a) {
-		if number.MatchString(literal) {
+		if numberPattern.MatchString(literal) {
 			others = append(others, valueOf(literal))
 		}
 	}
@@ -308,7 +310,7 @@ func isID(literal string, a, b sample) bool {
 // replaced returns the numbers in the rows of the seed that the run has changed.
 func (s sample) replaced() (numbers []float64) {
 	for literal, e := range s {
-		if e.IsRemoved && number.MatchString(literal) {
+		if e.IsRemoved && numberPattern.MatchString(literal) {
 			numbers = append(numbers, valueOf(literal))
 		}
 	}
@@ -317,7 +319,7 @@ func (s sample) replaced() (numbers []float64) {
 
 // addAmount takes x and y for the same amount, if they differ much less than x does from what was there before.
 // To apply or to lose the change then leads far outside their spread.
-func (f *habit) addAmount(x, y float64, s sample) {
+func (f *fieldProfile) addAmount(x, y float64, s sample) {
 	width, change := math.Abs(x-y), math.Abs(x)
 	for literal := range s {
 		if before := valueOf(literal); before != x {
@@ -327,11 +329,11 @@ func (f *habit) addAmount(x, y float64, s sample) {
 	if width > change/10 {
 		return
 	}
-	next := spread{min(x, y) - width, max(x, y) + width}
-	f.amounts = slices.DeleteFunc(slices.Clone(f.amounts), func(s spread) bool {
+	next := amountRange{min(x, y) - width, max(x, y) + width}
+	f.amounts = slices.DeleteFunc(slices.Clone(f.amounts), func(s amountRange) bool {
 		overlaps := s.lo <= next.hi && next.lo <= s.hi
 		if overlaps {
-			next = spread{min(s.lo, next.lo), max(s.hi, next.hi)}
+			next = amountRange{min(s.lo, next.lo), max(s.hi, next.hi)}
 		}
 		return overlaps
 	})

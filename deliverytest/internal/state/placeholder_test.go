@@ -24,13 +24,13 @@ func clockOf(run int) Clock {
 }
 
 // compare learns from two undisturbed results, and names the differences of a third.
-func compare(seed map[string][]string, messages string, first, second, got Snapshot, aged ...time.Duration) string {
-	m, c := NewPlaceholders(seed, messages), clockOf(2)
-	first, second, c.Shifts = first.At(clockOf(0)), second.At(clockOf(1)), aged
-	if m.Learn([]Snapshot{first}, []Snapshot{second}); len(m.Diff(first, second)) > 0 {
+func compare(seed map[string][]string, messages string, first, second, got Snapshot, shifts ...time.Duration) string {
+	ph, c := NewPlaceholders(seed, messages), clockOf(2)
+	first, second, c.Shifts = first.At(clockOf(0)), second.At(clockOf(1)), shifts
+	if ph.Learn([]Snapshot{first}, []Snapshot{second}); len(ph.Diff(first, second)) > 0 {
 		return "cannot tell"
 	}
-	return names(append(m.Diff(first, got.At(c)), m.Reordered(first, got.At(c))...))
+	return names(append(ph.Diff(first, got.At(c)), ph.Reordered(first, got.At(c))...))
 }
 
 func id(n int) string { return fmt.Sprintf(`"%08d-0000-4000-8000-000000000000"`, n) }
@@ -84,7 +84,7 @@ func TestValues(t *testing.T) {
 	}
 }
 
-func TestCopyHasID(t *testing.T) {
+func TestDuplicateHasID(t *testing.T) {
 	const seeded = `{"id": "e0", "state": "new", "cents": 0}`
 	for _, test := range []struct {
 		event, row string
@@ -99,14 +99,14 @@ func TestCopyHasID(t *testing.T) {
 		{`{"order_id": "e0"}`, `{"id": "e0", "state": "new", "cents": 5}`, false},
 	} {
 		want := of("publish:e "+test.event, "-orders "+seeded, "orders "+cmp.Or(test.row, seeded))
-		m := NewPlaceholders(map[string][]string{"orders": {seeded}}, `{"ID": "m1", "Who": "ann"}`)
-		if d := m.Diff(want, append(want, want[0])); len(d) != 1 || d[0].Kind != Duplicate || d[0].HasID != test.want {
+		ph := NewPlaceholders(map[string][]string{"orders": {seeded}}, `{"ID": "m1", "Who": "ann"}`)
+		if d := ph.Diff(want, append(want, want[0])); len(d) != 1 || d[0].Kind != Duplicate || d[0].HasID != test.want {
 			t.Errorf("%s beside %s: got %+v", test.event, test.row, d)
 		}
 	}
 }
 
-func TestAge(t *testing.T) {
+func TestShiftedTimes(t *testing.T) {
 	const by = time.Hour + 433*time.Second
 	fixed := func(d time.Duration) string {
 		return `"` + time.Date(2041, 1, 1, 9, 0, 0, 0, time.UTC).Add(d).Format(time.RFC3339) + `"`
@@ -128,7 +128,7 @@ func TestRows(t *testing.T) {
 	text := func(id int, v string) Snapshot { return of(fmt.Sprintf(`t {"id": %d, "v": %q}`, id, v)) }
 	balance := func(n string) Snapshot { return of(`-t {"k": 1, "v": 9000}`, `t {"k": 1, "v": `+n+"}") }
 	// family has two orders with the given names, and a line for each of the two orders that follow.
-	family := func(run int, a, b string, first, second int) Snapshot {
+	withLines := func(run int, a, b string, first, second int) Snapshot {
 		return of(`orders {"id": `+id(run+1)+`, "who": "`+a+`"}`, `orders {"id": `+id(run+2)+`, "who": "`+b+`"}`,
 			`lines {"n": 1, "order": `+id(run+first)+"}", `lines {"n": 2, "order": `+id(run+second)+"}")
 	}
@@ -141,18 +141,18 @@ func TestRows(t *testing.T) {
 	}
 	claimed := func(a, b int) Snapshot { return of(`t {"k": 1, "by": `+id(a)+"}", `t {"k": 2, "by": `+id(b)+"}") }
 	event := func(n int) string { return `publish:e {"k": 1, "id": ` + id(n) + "}" }
-	headed := func(headers ...string) (r Snapshot) {
+	headed := func(headers ...string) (snap Snapshot) {
 		for i := 0; i < len(headers); i += 2 {
-			r = append(r, Entry{Source: "publish:e", Row: Envelope("", "", map[string]string{"tenant": headers[i], "trace": headers[i+1]}, []byte("a"))})
+			snap = append(snap, Entry{Source: "publish:e", Row: Envelope("", "", map[string]string{"tenant": headers[i], "trace": headers[i+1]}, []byte("a"))})
 		}
-		return r
+		return snap
 	}
-	sent := func(field string, states ...string) (r Snapshot) {
+	sent := func(field string, states ...string) (snap Snapshot) {
 		for _, s := range states {
 			who, state, _ := strings.Cut(s, " ")
-			r = append(r, of(fmt.Sprintf(`publish:e {%q: %q, "state": %q}`, field, who, state))...)
+			snap = append(snap, of(fmt.Sprintf(`publish:e {%q: %q, "state": %q}`, field, who, state))...)
 		}
-		return r
+		return snap
 	}
 	keyed, keyless := sent("key", "ann opened", "bob opened", "ann closed"), sent("who", "ann opened", "bob opened", "ann closed")
 	for _, test := range []struct {
@@ -172,11 +172,11 @@ func TestRows(t *testing.T) {
 		{"one of no row", nanos(0, 0), nanos(1, 1), nanos(2, 1), "publish:e.order"},
 		{"a clock ticks in one run", ticks(1, 2), ticks(2, 2), ticks(3, 3), ""},
 		{"a clock ticks in the other", ticks(1, 1), ticks(1, 2), ticks(3, 3), ""},
-		{"renamed IDs", family(10, "a", "b", 1, 2), family(20, "a", "b", 1, 2), family(30, "b", "a", 2, 1), ""},
-		{"the wrong parent", family(10, "a", "b", 1, 2), family(20, "a", "b", 1, 2), family(30, "a", "b", 2, 2), "lines.order"},
-		{"equal parents", family(10, "a", "a", 1, 2), family(20, "a", "a", 1, 2), family(30, "a", "a", 2, 1), ""},
-		{"one of equal parents", family(10, "a", "a", 1, 2), family(20, "a", "a", 1, 2), family(30, "a", "a", 2, 2), "lines.order"},
-		{"a wrong field of a parent", family(10, "a", "b", 1, 2), family(20, "a", "b", 1, 2), family(30, "a", "c", 1, 2), "orders.who"},
+		{"renamed IDs", withLines(10, "a", "b", 1, 2), withLines(20, "a", "b", 1, 2), withLines(30, "b", "a", 2, 1), ""},
+		{"the wrong parent", withLines(10, "a", "b", 1, 2), withLines(20, "a", "b", 1, 2), withLines(30, "a", "b", 2, 2), "lines.order"},
+		{"equal parents", withLines(10, "a", "a", 1, 2), withLines(20, "a", "a", 1, 2), withLines(30, "a", "a", 2, 1), ""},
+		{"one of equal parents", withLines(10, "a", "a", 1, 2), withLines(20, "a", "a", 1, 2), withLines(30, "a", "a", 2, 2), "lines.order"},
+		{"a wrong field of a parent", withLines(10, "a", "b", 1, 2), withLines(20, "a", "b", 1, 2), withLines(30, "a", "c", 1, 2), "orders.who"},
 		{"the ID of a process", claimed(1, 1), claimed(2, 2), claimed(3, 4), ""},
 
 		{"copy", of(event(1)), of(event(2)), of(event(3), event(3), event(4)), "copies of e; extra publish:e"},
@@ -219,14 +219,14 @@ func TestRandomValues(t *testing.T) {
 		"invoice": func() string { return fmt.Sprintf(`"INV-20270105-%08d"`, random.Intn(1e8)) },
 	} {
 		for range 25 {
-			m, first := NewPlaceholders(nil, ""), one(generate()).At(clockOf(0))
-			m.Learn([]Snapshot{first}, []Snapshot{one(generate()).At(clockOf(1))})
+			ph, first := NewPlaceholders(nil, ""), one(generate()).At(clockOf(0))
+			ph.Learn([]Snapshot{first}, []Snapshot{one(generate()).At(clockOf(1))})
 			for range 10 {
 				got := one(generate()).At(clockOf(2))
-				if len(m.Diff(first, got)) > 0 {
-					m.Learn([]Snapshot{first}, []Snapshot{one(generate()).At(clockOf(3))})
+				if len(ph.Diff(first, got)) > 0 {
+					ph.Learn([]Snapshot{first}, []Snapshot{one(generate()).At(clockOf(3))})
 				}
-				if d := m.Diff(first, got); len(d) > 0 {
+				if d := ph.Diff(first, got); len(d) > 0 {
 					t.Errorf("%s: after %v, %v gives: %s", name, first[0].Row, got[0].Row, d[0].Text)
 				}
 			}

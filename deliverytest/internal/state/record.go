@@ -24,50 +24,50 @@ type Recorder struct {
 	Hide func(string) string
 }
 
-// hidden returns r without secrets. Its masks must be in place, since a generated ID may look like one.
-func (x Recorder) hidden(r Snapshot) Snapshot {
-	if x.Hide == nil {
-		return r
+// withoutSecrets returns r without secrets. Its masks must be in place, since a generated ID may look like one.
+func (rec Recorder) withoutSecrets(snap Snapshot) Snapshot {
+	if rec.Hide == nil {
+		return snap
 	}
-	return r.rewrite(func(e Entry, name string) string {
+	return snap.rewrite(func(e Entry, name string) string {
 		if literal := e.Row[name]; strings.HasPrefix(literal, `"`) {
-			return x.Hide(literal)
+			return rec.Hide(literal)
 		}
 		return e.Row[name]
 	})
 }
 
 // Record returns the file for r.
-func (x Recorder) Record(r Snapshot) *GoldenFile {
-	rows := x.split(r.unfolded().Without(x.Ignored))
+func (rec Recorder) Record(snap Snapshot) *GoldenFile {
+	rows := rec.split(snap.unfolded().Without(rec.Ignored))
 	matchTimes(rows, nil)
-	places := x.places(rows)
-	f := &GoldenFile{Version: FileVersion, entries: collapse(x.hidden(render(rows, func(p *part) string {
+	places := rec.uuidNames(rows)
+	f := &GoldenFile{Version: FileVersion, entries: collapse(rec.withoutSecrets(render(rows, func(p *part) string {
 		switch {
 		case p.kind == amount:
 			return anyAmount
 		case p.kind == givenUUID && len(places[p.text]) > 0:
 			return places[p.text][0]
-		case p.kind == reading && p.isDate():
+		case p.kind == clockTime && p.isDate():
 			return ""
 		}
-		return p.mask
+		return p.placeholder
 	})))}
-	if len(r) > 0 {
-		f.recorded = r[0].Clock
+	if len(snap) > 0 {
+		f.recorded = snap[0].Clock
 		f.recorded.Ended = f.recorded.Ended.Add(time.Second) // the file has no fraction
 	}
 	changed := f.entries.Sources()
-	f.unchanged = slices.DeleteFunc(sortedKeys(x.Seed), func(table string) bool { return slices.Contains(changed, table) || x.Ignored(table, "") })
+	f.unchanged = slices.DeleteFunc(sortedKeys(rec.Seed), func(table string) bool { return slices.Contains(changed, table) || rec.Ignored(table, "") })
 	return f
 }
 
 const anyAmount = "<varies>"
 
 // collapse sorts the entries of r, and leaves out the old version of each row that was updated. It numbers the IDs in that order.
-func collapse(r Snapshot) Snapshot {
-	added, removed := subtract(r, nil)
-	hashes := map[key]string{}
+func collapse(snap Snapshot) Snapshot {
+	added, removed := subtract(snap, nil)
+	hashes := map[entryKey]string{}
 	for i, e := range hashIDs(added, 3) {
 		hashes[added[i].key()] = fmt.Sprint(withoutNumbers(added[i : i+1])[0].key(), e.Row)
 	}
@@ -82,17 +82,17 @@ func collapse(r Snapshot) Snapshot {
 		}
 	}
 	numbers, counts := map[string]int{}, map[string]int{}
-	return renumber(added, func(mask, home string) string {
-		if numbers[mask] == 0 {
-			counts[home]++
-			numbers[mask] = counts[home]
+	return renumber(added, func(placeholder, origin string) string {
+		if numbers[placeholder] == 0 {
+			counts[origin]++
+			numbers[placeholder] = counts[origin]
 		}
-		return fmt.Sprint(numbers[mask])
+		return fmt.Sprint(numbers[placeholder])
 	})
 }
 
-// places returns the names of the given UUIDs in rows, the best first: their number in the messages, and their fields in the seed.
-func (x Recorder) places(rows []row) map[string][]string {
+// uuidNames returns the names of the given UUIDs in rows, the best first: their number in the messages, and their fields in the seed.
+func (rec Recorder) uuidNames(rows []splitEntry) map[string][]string {
 	names, spellings := map[string][]string{}, map[string][]string{}
 	for _, r := range rows {
 		r.each(func(_ string, p *part) {
@@ -106,11 +106,11 @@ func (x Recorder) places(rows []row) map[string][]string {
 			names[text] = append(names[text], name)
 		}
 	}
-	for i, id := range x.messageUUIDs() {
+	for i, id := range rec.messageUUIDs() {
 		add(id, fmt.Sprintf("<UUID %d>", i+1))
 	}
 	for _, isID := range []bool{true, false} {
-		x.eachSeedUUID(func(id, table, field string, row int) {
+		rec.eachSeedUUID(func(id, table, field string, row int) {
 			if (field == "id") == isID {
 				add(id, fmt.Sprintf("<%s.%s of row %d>", table, field, row))
 			}
@@ -123,8 +123,8 @@ func (x Recorder) places(rows []row) map[string][]string {
 func isRandom(id string) bool { return strings.ContainsRune("89abAB", rune(id[19])) }
 
 // messageUUIDs returns those of the messages, in the order in which they first occur.
-func (m *Placeholders) messageUUIDs() (ids []string) {
-	for _, id := range uuids.FindAllString(strings.ToLower(m.messages), -1) {
+func (ph *Placeholders) messageUUIDs() (ids []string) {
+	for _, id := range uuidPattern.FindAllString(strings.ToLower(ph.messages), -1) {
 		if !slices.Contains(ids, id) {
 			ids = append(ids, id)
 		}
@@ -133,15 +133,15 @@ func (m *Placeholders) messageUUIDs() (ids []string) {
 }
 
 // eachSeedUUID calls f for each UUID in the seed, whose rows are in the order of their insertion.
-func (x Recorder) eachSeedUUID(f func(id, table, field string, row int)) {
-	for _, table := range sortedKeys(x.Seed) {
-		for i, text := range x.Seed[table] {
-			if !uuids.MatchString(text) {
+func (rec Recorder) eachSeedUUID(f func(id, table, field string, row int)) {
+	for _, table := range sortedKeys(rec.Seed) {
+		for i, text := range rec.Seed[table] {
+			if !uuidPattern.MatchString(text) {
 				continue
 			}
 			row := flatten("value", []byte(text))
 			for _, field := range sortedKeys(row) {
-				if id := uuids.FindString(row[field]); id != "" {
+				if id := uuidPattern.FindString(row[field]); id != "" {
 					f(strings.ToLower(id), table, field, i+1)
 				}
 			}
@@ -150,26 +150,26 @@ func (x Recorder) eachSeedUUID(f func(id, table, field string, row int)) {
 }
 
 // Diff returns what keeps r from being the result in f. It leaves out what f does not know.
-func (x Recorder) Diff(f *GoldenFile, r Snapshot) []Difference {
-	if len(r) == 0 {
-		return diff(f.entries.Without(x.Ignored), nil, nil)
+func (rec Recorder) Diff(f *GoldenFile, snap Snapshot) []Difference {
+	if len(snap) == 0 {
+		return diff(f.entries.Without(rec.Ignored), nil, nil)
 	}
-	want, clock := f.entries.Without(x.Ignored), r[0].Clock
-	translate := func(r Snapshot) (_, _ Snapshot) {
-		r = r.unfolded().Without(x.Ignored, f.Unknown())
+	want, clock := f.entries.Without(rec.Ignored), snap[0].Clock
+	translate := func(snap Snapshot) (_, _ Snapshot) {
+		snap = snap.unfolded().Without(rec.Ignored, f.Unknown())
 		if f.Version == 1 {
-			return want, x.asVersion1(want, r)
+			return want, rec.asVersion1(want, snap)
 		}
-		return x.translate(f, want, r, clock)
+		return rec.translate(f, want, snap, clock)
 	}
-	stored, got := translate(r)
+	stored, got := translate(snap)
 	got = collapse(got)
 
 	// If a row has changed only in a field that is ignored since the recording, the file has it as it is in the seed.
 	missing, _ := subtract(withoutNumbers(stored), withoutNumbers(got))
 	touched := map[string][]string{}
 	for _, e := range missing {
-		touched[e.Source] = x.Seed[e.Source]
+		touched[e.Source] = rec.Seed[e.Source]
 	}
 	if len(missing) > 0 {
 		_, seeded := translate(Seed{}.Changes(touched).At(clock))
@@ -184,25 +184,25 @@ func (x Recorder) Diff(f *GoldenFile, r Snapshot) []Difference {
 }
 
 // translate returns the entries want of f, and r with the masks and the times that f has for its values.
-func (x Recorder) translate(f *GoldenFile, want, r Snapshot, clock Clock) (stored, got Snapshot) {
-	rows, byField := x.split(r), samplesOf([]Snapshot{want})
+func (rec Recorder) translate(f *GoldenFile, want, snap Snapshot, clock Clock) (stored, got Snapshot) {
+	rows, byField := rec.split(snap), samplesOf([]Snapshot{want})
 	all := fmt.Sprint(want)
 	matchTimes(rows, nil)
-	places, times, present := x.places(rows), map[string][]*part{}, map[string]bool{}
+	places, times, present := rec.uuidNames(rows), map[string][]*part{}, map[string]bool{}
 	for _, r := range rows {
 		r.each(func(field string, p *part) {
 			switch {
 			case p.isTime():
 				times[field] = append(times[field], p)
 			case p.kind == amount:
-				p.mask = anyAmount
+				p.placeholder = anyAmount
 			case p.kind != givenUUID:
 			case len(places[p.text]) > 0 && !strings.Contains(all, p.text):
-				p.mask = places[p.text][max(0, slices.IndexFunc(places[p.text], func(name string) bool { return strings.Contains(all, name) }))]
+				p.placeholder = places[p.text][max(0, slices.IndexFunc(places[p.text], func(name string) bool { return strings.Contains(all, name) }))]
 			case strings.Contains(all, p.text):
 				present[p.text] = true
-			case x.mayBeNew(p.text):
-				p.mask = anyUUID
+			case rec.mayBeNew(p.text):
+				p.placeholder = anyUUID
 			}
 		})
 	}
@@ -210,16 +210,16 @@ func (x Recorder) translate(f *GoldenFile, want, r Snapshot, clock Clock) (store
 	for field, parts := range times {
 		c.match(strings.Join(sortedKeys(byField[field]), " "), parts)
 	}
-	got = x.hidden(render(rows, ownMask)).rewrite(func(e Entry, name string) string {
+	got = rec.withoutSecrets(render(rows, ownPlaceholder)).rewrite(func(e Entry, name string) string {
 		s := byField[e.Source+"."+name]
-		if _, isStored := s[e.Row[name]]; !isStored && !e.IsRemoved && s[Quote(anyAmount)].Row != nil && number.MatchString(e.Row[name]) {
+		if _, isStored := s[e.Row[name]]; !isStored && !e.IsRemoved && s[Quote(anyAmount)].Row != nil && numberPattern.MatchString(e.Row[name]) {
 			return Quote(anyAmount)
 		}
-		return c.blur(e.Row[name])
+		return c.replaceLooseDates(e.Row[name])
 	})
 	return want.rewrite(func(e Entry, name string) string {
-		return c.blur(uuids.ReplaceAllStringFunc(e.Row[name], func(id string) string {
-			if !present[id] && x.mayBeNew(id) {
+		return c.replaceLooseDates(uuidPattern.ReplaceAllStringFunc(e.Row[name], func(id string) string {
+			if !present[id] && rec.mayBeNew(id) {
 				return anyUUID
 			}
 			return id
@@ -231,9 +231,9 @@ func (x Recorder) translate(f *GoldenFile, want, r Snapshot, clock Clock) (store
 const anyUUID = "<UUID>"
 
 // mayBeNew reports whether the next execution of the test may have another UUID in place of id. One that is derived from a name changes only with that.
-func (x Recorder) mayBeNew(id string) bool {
+func (rec Recorder) mayBeNew(id string) bool {
 	isDerived := id[14] == '3' || id[14] == '5'
-	return isRandom(id) && (!isDerived || len(x.messageUUIDs()) > 0)
+	return isRandom(id) && (!isDerived || len(rec.messageUUIDs()) > 0)
 }
 
 // IsIdentity reports whether d is about a key or an ID, by which a service or its consumers may find duplicates.

@@ -18,14 +18,14 @@ type execution struct {
 
 func (e execution) recorder() (Recorder, Snapshot) {
 	later := e.at.Add(3 * time.Second)
-	m, first := NewPlaceholders(e.seed, e.messages), e.runs(0, e.at).At(clockAt(e.at))
-	m.Learn([]Snapshot{first}, []Snapshot{e.runs(1, later).At(clockAt(later))})
-	return Recorder{m, e.seed, Patterns(e.ignored), nil}, first
+	ph, first := NewPlaceholders(e.seed, e.messages), e.runs(0, e.at).At(clockAt(e.at))
+	ph.Learn([]Snapshot{first}, []Snapshot{e.runs(1, later).At(clockAt(later))})
+	return Recorder{ph, e.seed, Patterns(e.ignored), nil}, first
 }
 
 func (e execution) record() string {
-	x, r := e.recorder()
-	return string(x.Record(r).Encode())
+	rec, snap := e.recorder()
+	return string(rec.Record(snap).Encode())
 }
 
 // check names the differences from a file.
@@ -35,16 +35,16 @@ func (e execution) check(t *testing.T, file string) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	x, r := e.recorder()
-	return names(x.Diff(f, r))
+	rec, snap := e.recorder()
+	return names(rec.Diff(f, snap))
 }
 
 func constant(lines ...string) func(int, time.Time) Snapshot {
 	return func(int, time.Time) Snapshot { return of(lines...) }
 }
 
-// TestFileHolds checks that a file holds on later days and in other zones, and that it shows an edit on each.
-func TestFileHolds(t *testing.T) {
+// TestGoldenFileHolds checks that a file holds on later days and in other zones, and that it shows an edit on each.
+func TestGoldenFileHolds(t *testing.T) {
 	type f = func(now time.Time) string
 	format := func(layout string, years, months, days int) f {
 		return func(now time.Time) string { return now.AddDate(years, months, days).Format(layout) }
@@ -95,7 +95,7 @@ func TestFileHolds(t *testing.T) {
 	}
 }
 
-func TestFileShowsEdits(t *testing.T) {
+func TestGoldenFileShowsEdits(t *testing.T) {
 	seed := func(a, b int) map[string][]string {
 		return map[string][]string{"offers": {`{"buyer": ` + id(a) + `, "seller": ` + id(b) + "}"}, "t": nil}
 	}
@@ -112,7 +112,7 @@ func TestFileShowsEdits(t *testing.T) {
 			return Snapshot{{Source: "publish:e", Row: Envelope(key, id, headers, []byte("a"))}}
 		}
 	}
-	family := func(first, second int) func(int, time.Time) Snapshot {
+	withLines := func(first, second int) func(int, time.Time) Snapshot {
 		return func(run int, _ time.Time) Snapshot {
 			return of(`t {"id": `+id(10*run+1)+`, "n": 1}`, `t {"id": `+id(10*run+2)+`, "n": 2}`, `publish:e {"n": 1, "t": `+id(10*run+first)+"}", `publish:e {"n": 2, "t": `+id(10*run+second)+"}")
 		}
@@ -136,8 +136,8 @@ func TestFileShowsEdits(t *testing.T) {
 		{"new UUIDs in the test", execution{runs: move(1, 2)}, execution{runs: move(3, 4)}, ""},
 		{"swapped constants", execution{runs: move(1, 2)}, execution{runs: move(2, 1)}, "t.from; t.to"},
 		{"another derived key", execution{runs: derived(1)}, execution{runs: derived(2)}, "t.v"},
-		{"the same links", execution{runs: family(1, 2)}, execution{runs: family(1, 2)}, ""},
-		{"crossed links", execution{runs: family(1, 2)}, execution{runs: family(2, 1)}, "publish:e.t"},
+		{"the same links", execution{runs: withLines(1, 2)}, execution{runs: withLines(1, 2)}, ""},
+		{"crossed links", execution{runs: withLines(1, 2)}, execution{runs: withLines(2, 1)}, "publish:e.t"},
 		{"base64", execution{runs: body(`{"data": {"n": 1}}`)}, execution{runs: body(`{"data": "eyJuIjogMX0="}`)}, "publish:e.data.(encoding)"},
 		{"JSON in a string", execution{runs: body(`{"data": {"n": 1}}`)}, execution{runs: body(`{"data": "{\"n\": 1}"}`)}, "publish:e.data.(encoding)"},
 		{"an added ID and header", execution{runs: sent("k", "", nil)}, execution{runs: sent("k", "1", map[string]string{"a": "b"})}, ""},
@@ -153,8 +153,8 @@ func TestFileShowsEdits(t *testing.T) {
 	}
 }
 
-// stored is a result with a value for each mask.
-var stored = execution{
+// everyPlaceholder is a result with a value for each mask.
+var everyPlaceholder = execution{
 	at: start, messages: id(7), seed: map[string][]string{"shops": {`{"id": ` + id(8) + "}"}, "t": nil},
 	runs: func(run int, now time.Time) Snapshot {
 		serial := 1001 + run*SequenceOffset
@@ -187,11 +187,11 @@ const version2File = `{
 }
 `
 
-func TestStoredFiles(t *testing.T) {
-	if got := stored.record(); got != version2File {
+func TestStoredGoldenFiles(t *testing.T) {
+	if got := everyPlaceholder.record(); got != version2File {
 		t.Errorf("got\n%s", got)
 	}
-	later := stored
+	later := everyPlaceholder
 	later.at = start.AddDate(1, 2, 3)
 	for _, file := range []string{version1File, version2File} {
 		if got := later.check(t, file); got != "" {
@@ -203,7 +203,7 @@ func TestStoredFiles(t *testing.T) {
 	}
 }
 
-func TestDamagedFile(t *testing.T) {
+func TestDamagedGoldenFile(t *testing.T) {
 	for file, want := range map[string]string{
 		`{"version": 1}`: `f:1: the file has the sections ["version"], but must have`,
 		`{"version": 1, "written": {}, "deleted": {}, "unchanged": [], "writen": {}}`: "f:1: the file has the sections",

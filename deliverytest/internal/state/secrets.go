@@ -21,15 +21,15 @@ const ShortestSecret = 6
 var (
 	// SecretName matches the names of headers and fields that may hold a secret.
 	SecretName = words.Secret
-	// setting matches a name with its value, in JSON, XML, a URL or a log.
-	setting = regexp.MustCompile(`([A-Za-z][\w-]*)(?:\\?["']? ?[:=] ?\[?\\?["']?|>)((?:(?i:bearer|basic) )?[^\s"'\\&<>,;\]}?]+)`)
-	// inURL matches a password, or a long part of a path that has a digit.
-	inURL = regexp.MustCompile(`://[^\s/:@]*:([^\s/@]+)@|https?://[^\s"?]*?/([^\s"/?]*\d[^\s"/?]{19,})`)
+	// settingPattern matches a name with its value, in JSON, XML, a URL or a log.
+	settingPattern = regexp.MustCompile(`([A-Za-z][\w-]*)(?:\\?["']? ?[:=] ?\[?\\?["']?|>)((?:(?i:bearer|basic) )?[^\s"'\\&<>,;\]}?]+)`)
+	// secretInURL matches a password, or a long part of a path that has a digit.
+	secretInURL = regexp.MustCompile(`://[^\s/:@]*:([^\s/@]+)@|https?://[^\s"?]*?/([^\s"/?]*\d[^\s"/?]{19,})`)
 )
 
 // EachSetting calls f for each name in text that has a value.
 func EachSetting(text string, f func(name, value string)) {
-	for _, m := range setting.FindAllStringSubmatch(text, -1) {
+	for _, m := range settingPattern.FindAllStringSubmatch(text, -1) {
 		f(m[1], m[2])
 	}
 }
@@ -41,7 +41,7 @@ func SecretsIn(text string) (secrets []string) {
 			secrets = append(secrets, value[strings.LastIndex(value, " ")+1:])
 		}
 	})
-	for _, m := range inURL.FindAllStringSubmatch(text, -1) {
+	for _, m := range secretInURL.FindAllStringSubmatch(text, -1) {
 		secrets = append(secrets, m[1]+m[2])
 	}
 	return secrets

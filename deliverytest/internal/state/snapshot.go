@@ -148,7 +148,7 @@ func (r Row) add(name string, value json.RawMessage, form rowForm) {
 	value = bytes.TrimSpace(value)
 	switch names, parts := partsIn(value); {
 	case len(value) == 0:
-	case form.folds && name != "" && len(parts) > 0 && len(value) >= large && !slices.ContainsFunc(parts, func(p json.RawMessage) bool { return len(p) >= large }):
+	case form.folds && name != "" && len(parts) > 0 && len(value) >= foldSize && !slices.ContainsFunc(parts, func(p json.RawMessage) bool { return len(p) >= foldSize }):
 		r[name] = string(value)
 	case len(parts) > 0:
 		for i, part := range parts {
@@ -248,30 +248,30 @@ func (r Row) String() string {
 }
 
 // At returns a copy of r that was read at the given clock.
-func (r Snapshot) At(c Clock) Snapshot {
-	r = slices.Clone(r)
-	for i := range r {
-		r[i].Clock = c
+func (snap Snapshot) At(c Clock) Snapshot {
+	snap = slices.Clone(snap)
+	for i := range snap {
+		snap[i].Clock = c
 	}
-	return r
+	return snap
 }
 
 // rewrite returns a copy of r in which each literal is replaced.
-func (r Snapshot) rewrite(with func(e Entry, name string) string) Snapshot {
-	r = slices.Clone(r)
-	for i, e := range r {
-		r[i].Row = make(Row, len(e.Row))
+func (snap Snapshot) rewrite(with func(e Entry, name string) string) Snapshot {
+	snap = slices.Clone(snap)
+	for i, e := range snap {
+		snap[i].Row = make(Row, len(e.Row))
 		for _, name := range sortedKeys(e.Row) {
-			r[i].Row[name] = with(e, name)
+			snap[i].Row[name] = with(e, name)
 		}
 	}
-	return r
+	return snap
 }
 
 // Writes reports whether r changes a source, or gives one of its fields another value than a zero.
-func (r Snapshot) Writes(source, field string) bool {
+func (snap Snapshot) Writes(source, field string) bool {
 	counts := map[string]int{}
-	for _, e := range r {
+	for _, e := range snap {
 		switch {
 		case e.Source != source:
 		case field == "":
@@ -287,8 +287,8 @@ func (r Snapshot) Writes(source, field string) bool {
 }
 
 // Count returns the number of rows that r adds to the sources which match one of the patterns.
-func (r Snapshot) Count(patterns []string) (n int) {
-	for _, e := range r {
+func (snap Snapshot) Count(patterns []string) (n int) {
+	for _, e := range snap {
 		if !e.IsRemoved && Patterns(patterns)(e.Source, "") {
 			n++
 		}
@@ -297,9 +297,9 @@ func (r Snapshot) Count(patterns []string) (n int) {
 }
 
 // Unsent returns the messages and calls of want to which r has none with the same source.
-func (r Snapshot) Unsent(want Snapshot) (unsent Snapshot) {
+func (snap Snapshot) Unsent(want Snapshot) (unsent Snapshot) {
 	for _, e := range want {
-		if isSent(e.Source) && !r.Writes(e.Source, "") {
+		if isSent(e.Source) && !snap.Writes(e.Source, "") {
 			unsent = append(unsent, e)
 		}
 	}
@@ -307,14 +307,14 @@ func (r Snapshot) Unsent(want Snapshot) (unsent Snapshot) {
 }
 
 // HasMessages reports whether anything was published.
-func (r Snapshot) HasMessages() bool {
-	return slices.ContainsFunc(r, func(e Entry) bool { return strings.HasPrefix(e.Source, TopicPrefix) })
+func (snap Snapshot) HasMessages() bool {
+	return slices.ContainsFunc(snap, func(e Entry) bool { return strings.HasPrefix(e.Source, TopicPrefix) })
 }
 
 // Sources returns the sources that r changes, sorted.
-func (r Snapshot) Sources() []string {
+func (snap Snapshot) Sources() []string {
 	set := map[string]bool{}
-	for _, e := range r {
+	for _, e := range snap {
 		set[e.Source] = true
 	}
 	return sortedKeys(set)

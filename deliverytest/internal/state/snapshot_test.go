@@ -10,13 +10,13 @@ import (
 )
 
 // of returns a result from lines of a source and the JSON of a row. A minus before the source removes the row.
-func of(lines ...string) (r Snapshot) {
+func of(lines ...string) (snap Snapshot) {
 	for _, line := range lines {
 		source, row, _ := strings.Cut(line, " ")
 		source, isRemoved := strings.CutPrefix(source, "-")
-		r = append(r, Entry{Source: source, Row: flatten("value", []byte(row)), IsRemoved: isRemoved})
+		snap = append(snap, Entry{Source: source, Row: flatten("value", []byte(row)), IsRemoved: isRemoved})
 	}
-	return r
+	return snap
 }
 
 func names(list []Difference) string {
@@ -75,8 +75,8 @@ func TestParts(t *testing.T) {
 }
 
 func TestPatterns(t *testing.T) {
-	r := of(`orders {"id": 1, "payload": {"trace": {"id": 2}, "n": 3}}`, `audit_log {"id": 4}`, `publish:orders.placed {"payload": 5}`)
-	got := r.Without(Patterns([]string{"audit*", "orders.payload.trace", "orders.placed"}))
+	snap := of(`orders {"id": 1, "payload": {"trace": {"id": 2}, "n": 3}}`, `audit_log {"id": 4}`, `publish:orders.placed {"payload": 5}`)
+	got := snap.Without(Patterns([]string{"audit*", "orders.payload.trace", "orders.placed"}))
 	if want := of(`orders {"id": 1, "payload": {"n": 3}}`, `publish:orders.placed {"payload": 5}`); fmt.Sprint(got) != fmt.Sprint(want) {
 		t.Errorf("got %v, want %v", got, want)
 	}

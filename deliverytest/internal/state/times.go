@@ -48,8 +48,8 @@ func (c Clock) shifts() []time.Duration {
 	return shifts
 }
 
-// A moment is a time in a value.
-type moment struct {
+// A timestamp is a time in a value.
+type timestamp struct {
 	// at is in UTC unless hasZone is set. The true time may be later by up to unit, which is 0 for one with a fraction.
 	at      time.Time
 	unit    time.Duration
@@ -62,8 +62,8 @@ type moment struct {
 
 var zoneSuffix = regexp.MustCompile(`(?:Z|[+-]\d\d(?::?\d\d)?)$`)
 
-// parseMoment reads text that has one of the forms above.
-func parseMoment(text string) (m moment, ok bool) {
+// parseTimestamp reads text that has one of the forms above.
+func parseTimestamp(text string) (m timestamp, ok bool) {
 	var err error
 	m.isNumber = text[4] != '-'
 	switch whole, fraction, _ := strings.Cut(text, "."); {
@@ -94,7 +94,7 @@ func parseMoment(text string) (m moment, ok bool) {
 type interval struct{ lo, hi time.Duration }
 
 // offsets returns those of m, if the clock was read between two times.
-func (m moment) offsets(from, to time.Time) interval {
+func (m timestamp) offsets(from, to time.Time) interval {
 	return interval{m.at.Sub(to) - slack, m.at.Sub(from) + m.unit + slack}
 }
 
@@ -109,12 +109,12 @@ func zoneOf(t time.Time) time.Duration {
 }
 
 var (
-	units      = map[string]time.Duration{"d": day, "h": time.Hour, "m": time.Minute, "s": time.Second}
-	offsetMask = regexp.MustCompile(`<now(?:([+-]\d+)([dhms]))?(?: in (\w+))?>`)
+	units             = map[string]time.Duration{"d": day, "h": time.Hour, "m": time.Minute, "s": time.Second}
+	offsetPlaceholder = regexp.MustCompile(`<now(?:([+-]\d+)([dhms]))?(?: in (\w+))?>`)
 )
 
-// mask names the roundest offset in a, and the form of a time.
-func (a interval) mask(form string) string {
+// placeholder names the roundest offset in a, and the form of a time.
+func (a interval) placeholder(form string) string {
 	if form != "" {
 		form = " in " + form
 	}
@@ -132,9 +132,9 @@ func (a interval) mask(form string) string {
 }
 
 // offsetOf reads a mask that [interval.mask] has made.
-func offsetOf(mask string) (offset time.Duration, form string, ok bool) {
-	m := offsetMask.FindStringSubmatch(mask)
-	if m == nil || m[0] != mask {
+func offsetOf(placeholder string) (offset time.Duration, form string, ok bool) {
+	m := offsetPlaceholder.FindStringSubmatch(placeholder)
+	if m == nil || m[0] != placeholder {
 		return 0, "", false
 	}
 	n, _ := strconv.Atoi(m[1])
@@ -142,9 +142,9 @@ func offsetOf(mask string) (offset time.Duration, form string, ok bool) {
 }
 
 // matchTimes gives the same mask to the equal times of two results.
-func matchTimes(want, got []row) {
+func matchTimes(want, got []splitEntry) {
 	sides := map[string]*[2][]*part{}
-	for side, rows := range [][]row{want, got} {
+	for side, rows := range [][]splitEntry{want, got} {
 		for _, r := range rows {
 			r.each(func(field string, p *part) {
 				if p.isTime() {
@@ -158,12 +158,12 @@ func matchTimes(want, got []row) {
 	}
 	for _, s := range sides {
 		for _, p := range s[1] {
-			p.undoAge(s[0])
+			p.undoShift(s[0])
 		}
 		for _, p := range s[0] {
-			p.undoAge(s[1])
+			p.undoShift(s[1])
 		}
-		readings := slices.DeleteFunc(slices.Concat(s[0], s[1]), func(p *part) bool { return p.kind != reading })
+		readings := slices.DeleteFunc(slices.Concat(s[0], s[1]), func(p *part) bool { return p.kind != clockTime })
 		slices.SortFunc(readings, func(p, q *part) int { return cmp.Compare(p.offsets.lo, q.offsets.lo) })
 		for len(readings) > 0 {
 			all, n := readings[0].offsets, 1
@@ -171,15 +171,15 @@ func matchTimes(want, got []row) {
 				all.hi = max(all.hi, readings[n].offsets.hi)
 			}
 			for _, p := range readings[:n] {
-				p.mask = all.mask(p.form)
+				p.placeholder = all.placeholder(p.form)
 			}
 			readings = readings[n:]
 		}
 	}
 }
 
-// undoAge moves p forward if it then equals one of others. The shifts are too odd for that to happen by chance.
-func (p *part) undoAge(others []*part) {
+// undoShift moves p forward if it then equals one of others. The shifts are too odd for that to happen by chance.
+func (p *part) undoShift(others []*part) {
 	if len(p.shifts) < 2 {
 		return
 	}
@@ -188,7 +188,7 @@ func (p *part) undoAge(others []*part) {
 			switch {
 			case p.at.Add(by).Equal(q.at) && (by > 0 || p.text == q.text):
 				*p = *q
-			case p.kind == reading && q.kind == reading && p.offsets.plus(by).overlaps(q.offsets):
+			case p.kind == clockTime && q.kind == clockTime && p.offsets.plus(by).overlaps(q.offsets):
 				p.offsets = p.offsets.plus(by)
 			default:
 				continue

@@ -10,18 +10,18 @@ import (
 //
 // That version has <time> for each time since 2026, and <UUID> for each given one that is neither in a message nor the
 // ID of a row. It masks a value whole if a part of it is generated, other than a UUID or the serial number of a row.
-func (x Recorder) asVersion1(want, r Snapshot) Snapshot {
+func (rec Recorder) asVersion1(want, snap Snapshot) Snapshot {
 	names := map[string]string{}
-	for i, id := range x.messageUUIDs() {
+	for i, id := range rec.messageUUIDs() {
 		names[id] = fmt.Sprintf("<UUID %d>", i+1)
 	}
-	x.eachSeedUUID(func(id, table, field string, row int) {
+	rec.eachSeedUUID(func(id, table, field string, row int) {
 		if field == "id" && names[id] == "" {
 			names[id] = fmt.Sprintf("<ID of row %d of %s>", row, table)
 		}
 	})
-	var rows []row
-	for _, row := range x.split(r.Without(func(_, field string) bool { return strings.HasSuffix(field, encodingField) })) {
+	var rows []splitEntry
+	for _, row := range rec.split(snap.Without(func(_, field string) bool { return strings.HasSuffix(field, encodingField) })) {
 		if row.Row[unexportedField] == "" && !strings.HasPrefix(row.Source, StatePrefix+"$") { // nor does it have these, or the buckets of NATS
 			rows = append(rows, row)
 		}
@@ -29,7 +29,7 @@ func (x Recorder) asVersion1(want, r Snapshot) Snapshot {
 	got := withoutNumbers(render(rows, func(p *part) string {
 		const firstSecond = 1767225600 // of 2026
 		switch name := names[strings.ToLower(p.text)]; {
-		case p.kind == generated && !p.hasHome && isUUID(p.text):
+		case p.kind == generated && !p.hasOrigin && isUUID(p.text):
 			return "<new UUID>"
 		case p.kind == givenUUID && !isRandom(p.text):
 			return ""
@@ -37,32 +37,32 @@ func (x Recorder) asVersion1(want, r Snapshot) Snapshot {
 			return name
 		case p.kind == givenUUID:
 			return anyUUID
-		case p.kind == instant && p.isNumber && !p.hasZone && !p.offsets.overlaps(interval{-3 * day, 3 * day}): // it is likely to be a plain number
+		case p.kind == fixedTime && p.isNumber && !p.hasZone && !p.offsets.overlaps(interval{-3 * day, 3 * day}): // it is likely to be a plain number
 			return ""
-		case p.kind == reading, p.kind == generated && p.isNumber, p.kind == instant && !p.at.Add(zoneOf(p.at)).Before(time.Unix(firstSecond, 0)):
+		case p.kind == clockTime, p.kind == generated && p.isNumber, p.kind == fixedTime && !p.at.Add(zoneOf(p.at)).Before(time.Unix(firstSecond, 0)):
 			return "<time>"
 		}
-		return p.mask
+		return p.placeholder
 	}))
 	stored := samplesOf([]Snapshot{want})
 	for i, e := range got {
 		for name, literal := range e.Row {
 			s := stored[e.Source+"."+name]
 			if _, isStored := s[literal]; !isStored {
-				e.Row[name] = wholeMask(s, literal, rows[i].parts[name])
+				e.Row[name] = wholePlaceholder(s, literal, rows[i].parts[name])
 			}
 		}
 	}
 	return got
 }
 
-// wholeMask returns the mask in s that stands for all of a literal with the given parts, or else the literal.
-func wholeMask(s sample, literal string, parts []part) string {
+// wholePlaceholder returns the mask in s that stands for all of a literal with the given parts, or else the literal.
+func wholePlaceholder(s sample, literal string, parts []part) string {
 	for _, p := range parts {
 		isID := p.kind == generated && p.isWhole && isUUID(p.text) // its home has not changed
 		for _, stored := range sortedKeys(s) {
-			isTime := stored == `"<time>"` && p.kind == generated && p.isWhole && tokens.FindString(p.text) == p.text
-			if isTime || p.kind >= reading && !isID && strings.HasPrefix(stored, `"<new `) && strings.Index(stored, ">") == len(stored)-2 {
+			isTime := stored == `"<time>"` && p.kind == generated && p.isWhole && tokenPattern.FindString(p.text) == p.text
+			if isTime || p.kind >= clockTime && !isID && strings.HasPrefix(stored, `"<new `) && strings.Index(stored, ">") == len(stored)-2 {
 				return stored
 			}
 		}
