@@ -46,12 +46,14 @@ type Builder struct {
 // A listedPackage is a package in the output of go list.
 type listedPackage struct {
 	sandbox.Package
-	Name, Root string
+	Name       string
+	Root       string
 	EmbedFiles []string
 	Module     struct {
-		Dir, GoMod string
-		Main       bool
-		Replace    *struct{}
+		Dir     string
+		GoMod   string
+		Main    bool
+		Replace *struct{}
 	}
 }
 
@@ -67,12 +69,13 @@ func (b *Builder) Build(s Source) (Binary, error) {
 	}
 	touchModules(s.Path)
 	os.Stat(AsInput(s.Path))
+	isOverlay := func(flag string) bool { return strings.HasPrefix(strings.TrimLeft(flag, "-"), "overlay") }
 	switch info, err := os.Stat(s.Path); {
 	case err != nil:
 		return Binary{}, err
 	case !info.IsDir() && filepath.Ext(s.Path) == ".go":
 		return Binary{}, fmt.Errorf("%s is a file of source code. Pass the directory of its main package", s.Path)
-	case slices.ContainsFunc(s.Flags, func(flag string) bool { return strings.HasPrefix(strings.TrimLeft(flag, "-"), "overlay") }):
+	case slices.ContainsFunc(s.Flags, isOverlay):
 		return Binary{}, errors.New("BuildFlags cannot have -overlay, since the test closes the program with one of its own")
 	case !info.IsDir() && !s.MayBeOpen:
 		return Binary{}, fmt.Errorf("%s is a binary, so nothing keeps it from the hosts in its configuration. Pass the directory of its main package, with any BuildFlags. %s", s.Path, setOpenHint)
@@ -84,7 +87,8 @@ func (b *Builder) Build(s Source) (Binary, error) {
 		return Binary{}, err
 	}
 	if b.dir == nil {
-		if b.dir, err = scratch.New(os.TempDir(), "program"); err != nil {
+		b.dir, err = scratch.New(os.TempDir(), "program")
+		if err != nil {
 			return Binary{}, err
 		}
 		b.built = map[string]Binary{}
@@ -127,7 +131,8 @@ func list(s Source) (packages []listedPackage, err error) {
 
 // compile builds s with the hooks. It may use the directory of the binary.
 func compile(s Source, packages []listedPackage, binary string) (err error) {
-	dir, tool := filepath.Dir(binary), "go"
+	dir := filepath.Dir(binary)
+	tool := "go"
 	env := []string{"GOTMPDIR=" + dir} // a build that is killed leaves its files there
 	// The go command allows no overlay for a toolchain that it has downloaded into the module cache. So that gets a second path.
 	root := packages[slices.IndexFunc(packages, func(p listedPackage) bool { return p.Standard })].Root
@@ -137,7 +142,8 @@ func compile(s Source, packages []listedPackage, binary string) (err error) {
 		if err := linkDirectory(root, newRoot); err != nil {
 			return err
 		}
-		tool, env = filepath.Join(newRoot, "bin", "go"), append(env, "GOROOT="+newRoot, "GOTOOLCHAIN=local")
+		tool = filepath.Join(newRoot, "bin", "go")
+		env = append(env, "GOROOT="+newRoot, "GOTOOLCHAIN=local")
 	}
 	var standard []sandbox.Package
 	for _, p := range packages {
@@ -152,7 +158,8 @@ func compile(s Source, packages []listedPackage, binary string) (err error) {
 	}
 	cmd := goCommand(tool, s, "build", "-overlay", overlay, "-o", binary)
 	cmd.Env = append(cmd.Environ(), env...)
-	if _, err = run(cmd); err != nil && (strings.Contains(err.Error(), "# net\n") || strings.Contains(err.Error(), "# crypto/x509\n")) {
+	_, err = run(cmd)
+	if err != nil && (strings.Contains(err.Error(), "# net\n") || strings.Contains(err.Error(), "# crypto/x509\n")) {
 		return fmt.Errorf("%s.\n%w", sandbox.Unsupported, err)
 	}
 	return err
@@ -190,7 +197,8 @@ func linkDirectory(dir, link string) error {
 func (b *Builder) Close() error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if scratch.Sweep(os.TempDir()); b.dir == nil {
+	scratch.Sweep(os.TempDir())
+	if b.dir == nil {
 		return nil
 	}
 	return b.dir.Remove()

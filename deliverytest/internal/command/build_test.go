@@ -37,8 +37,9 @@ type witness struct {
 	port      int
 	secure    string
 
-	mu            sync.Mutex
-	seen, refused []string
+	mu      sync.Mutex
+	seen    []string
+	refused []string
 }
 
 func (w *witness) add(list *[]string, text string) {
@@ -62,7 +63,8 @@ func accept(t *testing.T, l net.Listener, serve func(net.Conn)) string {
 }
 
 func newWitness(t *testing.T) *witness {
-	w, dir := new(witness), must(os.MkdirTemp("/tmp", "")) // the path of a socket is short
+	w := new(witness)
+	dir := must(os.MkdirTemp("/tmp", "")) // the path of a socket is short
 	t.Cleanup(func() { os.RemoveAll(dir) })
 	stream := func(network, address string) string {
 		return accept(t, must(net.Listen(network, address)), func(conn net.Conn) { w.add(&w.seen, string(must(io.ReadAll(conn)))) })
@@ -82,7 +84,13 @@ func newWitness(t *testing.T) *witness {
 	foreign.Config.ErrorLog = log.New(io.Discard, "", 0)
 	foreign.StartTLS()
 	t.Cleanup(foreign.Close)
-	w.addresses = []string{stream("tcp", "127.0.0.1:0"), packets("udp", "127.0.0.1:0"), stream("unix", dir+"/s"), packets("unixgram", dir+"/g"), foreign.Listener.Addr().String()}
+	w.addresses = []string{
+		stream("tcp", "127.0.0.1:0"),
+		packets("udp", "127.0.0.1:0"),
+		stream("unix", dir+"/s"),
+		packets("unixgram", dir+"/g"),
+		foreign.Listener.Addr().String(),
+	}
 	w.secure = accept(t, must(net.Listen("tcp", "127.0.0.1:0")), func(conn net.Conn) { op.EndTLS(conn).(*tls.Conn).Handshake() })
 	port := must(ReserveFree())
 	t.Cleanup(port.Release)
@@ -95,7 +103,8 @@ func (w *witness) check(t *testing.T, binary Binary, settings []string, seen, re
 	own := map[string]string{"localhost:80": Address(w.port), "pay.test:443": w.secure}
 	policy := &sandbox.Policy{
 		Settings: append(settings, w.addresses[4]),
-		Own:      func(a sandbox.Address) string { return own[a.String()] }, Usual: func(sandbox.Address) string { return "" },
+		Own:      func(a sandbox.Address) string { return own[a.String()] },
+		Usual:    func(sandbox.Address) string { return "" },
 	}
 	network := must(sandbox.NewNetwork(policy, w))
 	defer network.Close()
@@ -116,7 +125,8 @@ func (w *witness) check(t *testing.T, binary Binary, settings []string, seen, re
 		slices.Sort(list)
 		return strings.Join(list, " ")
 	}
-	got, want := "", sorted(strings.Fields(seen+" end end end end"))+"; refused: "+refused
+	got := ""
+	want := sorted(strings.Fields(seen+" end end end end")) + "; refused: " + refused
 	for deadline := time.Now().Add(time.Minute); got != want && time.Now().Before(deadline); time.Sleep(10 * time.Millisecond) {
 		w.mu.Lock()
 		got = sorted(w.seen) + "; refused: " + sorted(w.refused)

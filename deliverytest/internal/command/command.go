@@ -30,10 +30,13 @@ func Start(cmd *exec.Cmd, print func(line string), exited func(*os.ProcessState)
 		from.Close()
 		return nil, err
 	}
-	c, printed := &Command{cmd.Process, g, make(chan struct{})}, make(chan struct{})
+	c := &Command{process: cmd.Process, group: g, done: make(chan struct{})}
+	printed := make(chan struct{})
 	go func() {
 		defer close(printed)
-		for lines, isRest := bufio.NewReader(from), false; ; {
+		lines := bufio.NewReader(from)
+		isRest := false
+		for {
 			line, isLong, err := lines.ReadLine()
 			if err != nil {
 				return

@@ -49,11 +49,14 @@ func TestMain(m *testing.M) {
 func TestOutput(t *testing.T) {
 	var lines []string
 	code := 0
-	c, err := Start(helperCommand("printer", ""), func(line string) { lines = append(lines, line[:3]) }, func(s *os.ProcessState) { code = s.ExitCode() })
+	c, err := Start(helperCommand("printer", ""),
+		func(line string) { lines = append(lines, line[:3]) },
+		func(s *os.ProcessState) { code = s.ExitCode() })
 	if err != nil {
 		t.Fatal(err)
 	}
-	if c.Wait(); code != 3 || !slices.Equal(lines, []string{"out", "eee", "las"}) {
+	c.Wait()
+	if code != 3 || !slices.Equal(lines, []string{"out", "eee", "las"}) {
 		t.Errorf("it exits with %d after %q", code, lines)
 	}
 }
@@ -73,7 +76,8 @@ func checkAllExit(t *testing.T, start func(address string) (end func(), err erro
 	listener.(*net.TCPListener).SetDeadline(deadline)
 	var conns [2]net.Conn
 	for i := range conns {
-		if conns[i], err = listener.Accept(); err != nil {
+		conns[i], err = listener.Accept()
+		if err != nil {
 			t.Fatal(err)
 		}
 		defer conns[i].Close()

@@ -20,7 +20,8 @@ type group struct {
 
 func startGroup(cmd *exec.Cmd) (*group, error) {
 	g := &group{leader: exec.Command("/bin/sh", "-c", `trap '' HUP INT TERM; read -r _; kill -s KILL 0`)}
-	g.leader.Env, g.leader.SysProcAttr = []string{}, &syscall.SysProcAttr{Setpgid: true}
+	g.leader.Env = []string{}
+	g.leader.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	if _, err := g.leader.StdinPipe(); err != nil { // leader keeps it open
 		return nil, err
 	}

@@ -10,7 +10,9 @@ import (
 
 // A group is a job object, which kills its processes when its handle is closed.
 // So the group ends with the test, even if that is killed.
-type group struct{ kill func() }
+type group struct {
+	kill func()
+}
 
 var (
 	kernel32           = syscall.NewLazyDLL("kernel32.dll")

@@ -58,11 +58,13 @@ func TestCache(t *testing.T) {
 		}
 		return strings.Contains(string(out), "(cached)")
 	}
-	if isCached(); !isCached() {
+	isCached()
+	if !isCached() {
 		t.Fatal("the result is not cached, although nothing has changed")
 	}
 	for _, name := range inputs {
-		if write(name, "newer"); isCached() {
+		write(name, "newer")
+		if isCached() {
 			t.Errorf("the result is cached after %s has changed", name)
 		}
 	}

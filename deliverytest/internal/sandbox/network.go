@@ -60,8 +60,13 @@ func NewNetwork(policy *Policy, owner Owner) (*Network, error) {
 		return nil, err
 	}
 	n := &Network{
-		policy: policy, owner: owner, listener: listener, latest: nameRange.Addr(),
-		hosts: map[netip.Addr]string{}, ips: map[string]netip.Addr{}, sinks: map[Address]net.PacketConn{},
+		policy:   policy,
+		owner:    owner,
+		listener: listener,
+		latest:   nameRange.Addr(),
+		hosts:    map[netip.Addr]string{},
+		ips:      map[string]netip.Addr{},
+		sinks:    map[Address]net.PacketConn{},
 	}
 	n.spawn(func() {
 		for conn, err := listener.Accept(); err == nil; conn, err = listener.Accept() {
@@ -81,7 +86,10 @@ func (n *Network) spawn(f func()) {
 
 // Env returns the variables that the hooks read, given the checksum of the certificate that they are to trust.
 func (n *Network) Env(certificate [32]byte) []string {
-	return []string{"DELIVERYTEST_NETWORK=" + n.listener.Addr().String(), fmt.Sprintf("DELIVERYTEST_CERTIFICATE=%x", certificate)}
+	return []string{
+		"DELIVERYTEST_NETWORK=" + n.listener.Addr().String(),
+		fmt.Sprintf("DELIVERYTEST_CERTIFICATE=%x", certificate),
+	}
 }
 
 // Close refuses all that the command asks for from now on.
@@ -122,7 +130,8 @@ func (n *Network) lookup(host string) string {
 	defer n.mu.Unlock()
 	if _, isKnown := n.ips[host]; !isKnown {
 		n.latest = n.latest.Next()
-		n.ips[host], n.hosts[n.latest] = n.latest, host
+		n.ips[host] = n.latest
+		n.hosts[n.latest] = host
 	}
 	return n.ips[host].String()
 }
@@ -133,7 +142,8 @@ func (n *Network) address(network, text string) Address {
 		return Address{Network: "unix", Host: text}
 	}
 	a, err := Parse(text)
-	if a.Network = network; err != nil {
+	a.Network = network
+	if err != nil {
 		a.Host = text
 	}
 	ip, _ := netip.ParseAddr(a.Host)

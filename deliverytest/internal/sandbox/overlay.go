@@ -22,10 +22,12 @@ var hooks embed.FS
 
 // A Package is the part of the output of go list that the overlay needs.
 type Package struct {
-	ImportPath, Dir     string
-	GoFiles             []string
-	CgoFiles, SwigFiles []string
-	Standard            bool
+	ImportPath string
+	Dir        string
+	GoFiles    []string
+	CgoFiles   []string
+	SwigFiles  []string
+	Standard   bool
 }
 
 // Overlay writes the file for the flag -overlay into dir, and returns its name. packages are those of a program.
@@ -82,7 +84,8 @@ func (p Package) patch(files map[string][]byte) error {
 		slices.Reverse(matches)
 		for _, m := range matches {
 			if i := slices.Index(missing, string(text[max(m[2], 0):max(m[3], 0)])+"."+string(text[m[4]:m[5]])); i >= 0 {
-				text, missing = slices.Insert(text, m[4], []byte("open_")...), slices.Delete(missing, i, i+1)
+				text = slices.Insert(text, m[4], []byte("open_")...)
+				missing = slices.Delete(missing, i, i+1)
 				files[name] = text
 			}
 		}

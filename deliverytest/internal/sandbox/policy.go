@@ -19,8 +19,9 @@ import (
 // An Address is one that a program uses. Host is "localhost" for each address of the
 // machine's loopback interface, and the path of a Unix socket, which has no Port.
 type Address struct {
-	Network, Host string
-	Port          int
+	Network string
+	Host    string
+	Port    int
 }
 
 const localhost = "localhost"
@@ -62,7 +63,8 @@ func Parse(text string) (a Address, err error) {
 func normalizeHost(name string) string {
 	name = strings.ToLower(strings.TrimSuffix(name, "."))
 	ip, err := netip.ParseAddr(name)
-	switch ip = ip.Unmap(); {
+	ip = ip.Unmap()
+	switch {
 	case name == "", err == nil && (ip.IsLoopback() || ip.IsUnspecified()):
 		return localhost
 	case err == nil:
@@ -84,7 +86,8 @@ type Policy struct {
 	Settings []string
 	// Own returns the address of the handler, the proxy or the command that a stands for, and Usual
 	// that of the run's server which usually has its port. Both return "" if there is none.
-	Own, Usual func(a Address) string
+	Own   func(a Address) string
+	Usual func(a Address) string
 }
 
 // A Decision says what becomes of a connection.
@@ -105,7 +108,8 @@ func (p *Policy) Decide(a Address) (Decision, string) {
 		own = p.Own(a)
 	}
 	for _, port := range []int{a.Port, 0} {
-		switch i := slices.IndexFunc(p.Routes, func(r Route) bool { return r.From.Host == a.Host && r.From.Port == port }); {
+		i := slices.IndexFunc(p.Routes, func(r Route) bool { return r.From.Host == a.Host && r.From.Port == port })
+		switch {
 		case i < 0, port == 0 && own != "":
 		case p.Routes[i].To == "":
 			return Down, ""
@@ -135,7 +139,9 @@ var loopbackAddress = regexp.MustCompile(`(?i)(?:(?:^|[^\w.-])(?:localhost|127(?
 // settingsHaveAddress reports whether the settings have a, which must be on this machine.
 func (p *Policy) settingsHaveAddress(a Address) bool {
 	if a.Network != "unix" {
-		return a.Host == localhost && slices.ContainsFunc(p.Settings, func(s string) bool { return hasPort(loopbackAddress, s, a.Port) })
+		return a.Host == localhost && slices.ContainsFunc(p.Settings, func(s string) bool {
+			return hasPort(loopbackAddress, s, a.Port)
+		})
 	}
 	path, err := regexp.Compile(`(?:^|[=:(,]|://)` + regexp.QuoteMeta(a.Host) + `(?:$|[?),:])`)
 	if err != nil { // The path is not valid UTF-8.
@@ -150,13 +156,18 @@ func (p *Policy) settingsHavePort(a Address) bool {
 }
 
 func hasPort(pattern *regexp.Regexp, text string, port int) bool {
-	return slices.ContainsFunc(pattern.FindAllStringSubmatch(text, -1), func(m []string) bool { return m[1] == strconv.Itoa(port) })
+	return slices.ContainsFunc(pattern.FindAllStringSubmatch(text, -1), func(m []string) bool {
+		return m[1] == strconv.Itoa(port)
+	})
 }
 
 // usualServers says for each usual port how a test provides its server.
 var usualServers = map[int]string{
-	9092: "call kafkatest.Addr(p) in Start", 5672: "call rabbitmqtest.URL(p) in Start", 4222: "call natstest.URL(p) in Start",
-	6379: "call redistest.Addr(p) in Start", 3306: "add this to the Service: Database: mysqltest.Database",
+	9092: "call kafkatest.Addr(p) in Start",
+	5672: "call rabbitmqtest.URL(p) in Start",
+	4222: "call natstest.URL(p) in Start",
+	6379: "call redistest.Addr(p) in Start",
+	3306: "add this to the Service: Database: mysqltest.Database",
 }
 
 // Refusal returns the text of the failure for a, with the lines that would provide it.

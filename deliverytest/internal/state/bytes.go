@@ -15,8 +15,9 @@ import (
 
 // A protobufField is one in the wire format of Protocol Buffers. Its content is nil for a number.
 type protobufField struct {
-	number, value uint64
-	content       []byte
+	number  uint64
+	value   uint64
+	content []byte
 }
 
 // parseProtobuf returns the outer fields of a body, or nil if it has another format.
@@ -32,7 +33,8 @@ func parseProtobuf(body []byte) (fields []protobufField) {
 	}
 	for len(body) > 0 {
 		tag, ok := number()
-		f, size := protobufField{number: tag >> 3}, map[uint64]uint64{fixed64: 8, fixed32: 4}[tag&7]
+		f := protobufField{number: tag >> 3}
+		size := map[uint64]uint64{fixed64: 8, fixed32: 4}[tag&7]
 		switch tag & 7 {
 		case varint:
 			f.value, ok = number()
@@ -48,21 +50,26 @@ func parseProtobuf(body []byte) (fields []protobufField) {
 		if tag&7 != varint {
 			f.content = body[:size]
 		}
-		fields, body = append(fields, f), body[size:]
+		fields = append(fields, f)
+		body = body[size:]
 	}
 	return fields
 }
 
 // protobufFields returns the outer fields of a body, named like "body.2", or nil.
 func protobufFields(body []byte) Row {
-	row, counts := Row{}, map[uint64]int{}
+	row := Row{}
+	counts := map[uint64]int{}
 	for _, f := range parseProtobuf(body) {
 		name := "body." + strconv.FormatUint(f.number, 10)
-		if counts[f.number]++; counts[f.number] > 1 {
+		counts[f.number]++
+		if counts[f.number] > 1 {
 			name += "." + strconv.Itoa(counts[f.number]-1)
 		}
-		if row[name] = Quote(TextOf(f.content)); f.content == nil {
+		if f.content == nil {
 			row[name] = strconv.FormatUint(f.value, 10)
+		} else {
+			row[name] = Quote(TextOf(f.content))
 		}
 	}
 	if len(row) == 0 {
@@ -110,7 +117,8 @@ func readable(raw []byte) string {
 	}
 	for _, f := range parseProtobuf(raw) {
 		const binaryUUID = 16
-		switch fmt.Fprintf(&b, " %d=", f.number); {
+		fmt.Fprintf(&b, " %d=", f.number)
+		switch {
 		case f.content == nil:
 			fmt.Fprint(&b, f.value)
 		case utf8.Valid(f.content) && !bytes.ContainsFunc(f.content, unicode.IsControl):

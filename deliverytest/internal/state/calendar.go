@@ -35,7 +35,8 @@ func (c calendar) match(recorded string, parts []*part) {
 		return slices.IndexFunc(stored, func(text string) bool { return c.hasMoved(text, p) })
 	}
 	isSame := func(p *part) bool { return slices.Contains(stored, p.text) }
-	haveAllMoved := slices.ContainsFunc(parts, func(p *part) bool { return !isSame(p) }) && !slices.ContainsFunc(parts, func(p *part) bool { return moved(p) < 0 })
+	haveAllMoved := slices.ContainsFunc(parts, func(p *part) bool { return !isSame(p) }) &&
+		!slices.ContainsFunc(parts, func(p *part) bool { return moved(p) < 0 })
 	for _, p := range parts {
 		switch i := moved(p); {
 		case isSame(p) && !haveAllMoved, i < 0 && p.isDate():
@@ -56,7 +57,9 @@ func (c calendar) hasMoved(stored string, p *part) bool {
 		return false
 	}
 	exact := func(m timestamp) timestamp { m.unit = 0; return m }
-	if (!s.isDate() || !p.isDate()) && exact(s).offsets(c.then.Epoch, c.then.Ended).overlaps(exact(p.timestamp).offsets(c.now.Epoch, c.now.Ended)) {
+	offsetsThen := exact(s).offsets(c.then.Epoch, c.then.Ended)
+	offsetsNow := exact(p.timestamp).offsets(c.now.Epoch, c.now.Ended)
+	if (!s.isDate() || !p.isDate()) && offsetsThen.overlaps(offsetsNow) {
 		return true
 	}
 	// The service may count its days in UTC, in the zone of its machine, or always in that of the recording.
@@ -91,16 +94,21 @@ func follows(a, b, from, to time.Time) bool {
 		}
 	}
 	monthOf := func(t time.Time) int { return 12*t.Year() + int(t.Month()) }
-	months, ahead := monthOf(to)-monthOf(from), monthOf(a)-monthOf(from)
+	months := monthOf(to) - monthOf(from)
+	ahead := monthOf(a) - monthOf(from)
 	days := to.Truncate(day).Sub(from.Truncate(day))
-	return slices.ContainsFunc([]time.Time{
+	candidates := []time.Time{
 		a.Add(days),
 		a.Add(to.Truncate(week).Sub(from.Truncate(week))),                   // weeks that begin on Monday
 		a.Add(to.Add(day).Truncate(week).Sub(from.Add(day).Truncate(week))), // and on Sunday
 		a.AddDate(0, months, 0),
 		a.Add(day).AddDate(0, months, 0).Add(-day), // the last day of a month
 		a.AddDate(to.Year()-from.Year(), 0, 0),
-	}, isAbout) || ahead != 0 && a.Day() == from.Day() && slices.ContainsFunc(monthsAfter(a.AddDate(0, -ahead, 0).Add(days), ahead), isAbout)
+	}
+	if ahead != 0 && a.Day() == from.Day() {
+		candidates = append(candidates, monthsAfter(a.AddDate(0, -ahead, 0).Add(days), ahead)...)
+	}
+	return slices.ContainsFunc(candidates, isAbout)
 }
 
 // monthsAfter returns t after n months. Go carries a day that the month lacks over to the next, and PostgreSQL does not.
@@ -133,7 +141,9 @@ func (c calendar) hasOffset(p *part, offset time.Duration) bool {
 		errors = append(errors, now, -then, now-then)
 	}
 	return slices.ContainsFunc(wanted, func(d time.Duration) bool {
-		return slices.ContainsFunc(errors, func(e time.Duration) bool { return p.offsets.overlaps(interval{d + e - rounding, d + e + rounding}) })
+		return slices.ContainsFunc(errors, func(e time.Duration) bool {
+			return p.offsets.overlaps(interval{d + e - rounding, d + e + rounding})
+		})
 	})
 }
 
@@ -148,8 +158,10 @@ func (c calendar) replaceLooseDates(literal string) string {
 	for _, zone := range []time.Duration{0, zoneOf(c.then.Ended), zoneOf(c.now.Ended)} {
 		isLater = isLater || !c.then.Epoch.Add(zone).Truncate(day).Equal(c.now.Ended.Add(zone).Truncate(day))
 	}
-	text, isReplaced := "", false
-	for _, p := range splitAt(storedTimes, unquote(literal), func(token string) []part { return []part{{kind: fixedTime, text: token}} }) {
+	text := ""
+	isReplaced := false
+	asTime := func(token string) []part { return []part{{kind: fixedTime, text: token}} }
+	for _, p := range splitAt(storedTimes, unquote(literal), asTime) {
 		if p.kind == plain {
 			p.text = otherDates.ReplaceAllStringFunc(p.text, func(date string) string {
 				m := otherDates.FindStringSubmatch(date)
@@ -158,7 +170,8 @@ func (c calendar) replaceLooseDates(literal string) string {
 				if !isNear(c.then.Ended) && !isNear(c.now.Ended) || serialPattern.MatchString(m[3]) {
 					return date
 				}
-				if isReplaced = true; isLater {
+				isReplaced = true
+				if isLater {
 					return "<date>"
 				}
 				return m[1] + "<year>" + m[3]

@@ -30,7 +30,8 @@ func RequestRow(url map[string]string, body []byte) Row {
 
 // AddRequest returns the requests that are in effect after q.
 func AddRequest(earlier []Request, q Request) []Request {
-	return append(slices.DeleteFunc(slices.Clone(earlier), func(e Request) bool { return e.Resource != "" && e.Resource == q.Resource }), q)
+	isReplaced := func(e Request) bool { return e.Resource != "" && e.Resource == q.Resource }
+	return append(slices.DeleteFunc(slices.Clone(earlier), isReplaced), q)
 }
 
 // Calls returns the entries for requests. A volatile value is hidden, and so is not compared, unless it is known.
@@ -42,7 +43,8 @@ func Calls(requests []Request, messages []string, tables map[string][]string) (e
 				continue
 			}
 			for name, literal := range row {
-				if value := unquote(literal); value == text || len(text) >= ShortestSecret && strings.Contains(value, text) {
+				value := unquote(literal)
+				if value == text || len(text) >= ShortestSecret && strings.Contains(value, text) {
 					row[name] = Quote(strings.ReplaceAll(value, text, Hidden))
 				}
 			}

@@ -26,9 +26,12 @@ type Difference struct {
 	Kind   Kind
 	Source string
 	// For a changed field, Got and Want are its literals, if they differ.
-	Field, Got, Want string
+	Field string
+	Got   string
+	Want  string
 	// HasID reports whether a receiver could tell a copy from a new message, and HasNamedID whether by a field that is named like the ID of one.
-	HasID, HasNamedID bool
+	HasID      bool
+	HasNamedID bool
 	// Expires reports whether the store removes an extra row by itself.
 	Expires bool
 	// Name identifies it without its values, such as "orders.status" or "extra orders".
@@ -105,7 +108,8 @@ func (ph *Placeholders) Diff(want, got Snapshot) []Difference {
 func (ph *Placeholders) diff(want, got Snapshot) []Difference {
 	a, b := ph.split(want), ph.split(got)
 	matchTimes(a, b)
-	rendered, duplicates := render(b, ownPlaceholder), map[entryKey][]bool{}
+	rendered := render(b, ownPlaceholder)
+	duplicates := map[entryKey][]bool{}
 	for _, i := range duplicatesIn(b) {
 		k := withoutNumbers(rendered[i : i+1])[0].key()
 		duplicates[k] = append(duplicates[k], ph.hasID(b[i], got))
@@ -114,18 +118,23 @@ func (ph *Placeholders) diff(want, got Snapshot) []Difference {
 }
 
 // A entryKey identifies equal entries.
-type entryKey struct{ source, row string }
+type entryKey struct {
+	source string
+	row    string
+}
 
 func (e Entry) key() entryKey { return entryKey{e.Source, e.Row.String()} }
 
 // subtract returns the entries that a has and b lacks, and those that b has and a lacks, in order.
 // A row that one of them removes counts as one that the other has.
 func subtract(a, b Snapshot) (onlyA, onlyB Snapshot) {
-	counts, entries := map[entryKey]int{}, map[entryKey]Entry{}
+	counts := map[entryKey]int{}
+	entries := map[entryKey]Entry{}
 	count := func(snap Snapshot, sign int) {
 		for _, e := range snap {
 			k := e.key()
-			if entries[k] = (Entry{Source: e.Source, Row: e.Row}); e.IsRemoved {
+			entries[k] = Entry{Source: e.Source, Row: e.Row}
+			if e.IsRemoved {
 				counts[k] -= sign
 			} else {
 				counts[k] += sign
@@ -138,7 +147,9 @@ func subtract(a, b Snapshot) (onlyA, onlyB Snapshot) {
 	for k := range counts {
 		keys = append(keys, k)
 	}
-	slices.SortFunc(keys, func(x, y entryKey) int { return cmp.Or(cmp.Compare(x.source, y.source), cmp.Compare(x.row, y.row)) })
+	slices.SortFunc(keys, func(x, y entryKey) int {
+		return cmp.Or(cmp.Compare(x.source, y.source), cmp.Compare(x.row, y.row))
+	})
 	for _, k := range keys {
 		for range counts[k] {
 			onlyA = append(onlyA, entries[k])
@@ -157,9 +168,14 @@ func diff(want, got Snapshot, duplicates map[entryKey][]bool) []Difference {
 	var extra Snapshot
 	for _, e := range surplus {
 		if k := e.key(); len(duplicates[k]) > 0 {
-			d := Difference{Kind: Duplicate, Source: e.Source, Text: describe(e, "", "gets a second copy of", "takes effect twice with")}
 			kind, name, _ := strings.Cut(e.Source, ":")
-			d.Name, d.HasID = "copies of "+name, duplicates[k][0] && kind+":" == TopicPrefix // only an idempotency key tells a host of a copy
+			d := Difference{
+				Kind:   Duplicate,
+				Source: e.Source,
+				Name:   "copies of " + name,
+				Text:   describe(e, "", "gets a second copy of", "takes effect twice with"),
+			}
+			d.HasID = duplicates[k][0] && kind+":" == TopicPrefix // only an idempotency key tells a host of a copy
 			d.HasNamedID = d.HasID && slices.ContainsFunc(sortedKeys(e.Row), words.MessageID.MatchString)
 			list = append(list, d)
 			duplicates[k] = duplicates[k][1:]
@@ -170,12 +186,26 @@ func diff(want, got Snapshot, duplicates map[entryKey][]bool) []Difference {
 	for _, e := range missing {
 		i, fields := nearest(e, extra)
 		if i < 0 {
-			list = append(list, Difference{Kind: Missing, Source: e.Source, Name: "missing " + e.Source, Text: describe(e, "lacks", "never gets", "never takes effect with")})
+			list = append(list, Difference{
+				Kind:   Missing,
+				Source: e.Source,
+				Name:   "missing " + e.Source,
+				Text:   describe(e, "lacks", "never gets", "never takes effect with"),
+			})
 			continue
 		}
 		for _, field := range fields {
-			d := Difference{Kind: Changed, Source: e.Source, Field: field, Got: extra[i].Row[field], Want: e.Row[field], Name: e.Source + "." + field}
-			if d.Text = fmt.Sprintf("%s is %s, but should be %s", d.Name, Short(cmp.Or(d.Got, "absent")), Short(cmp.Or(d.Want, "absent"))); e.stateKey() != "" {
+			d := Difference{
+				Kind:   Changed,
+				Source: e.Source,
+				Field:  field,
+				Got:    extra[i].Row[field],
+				Want:   e.Row[field],
+				Name:   e.Source + "." + field,
+			}
+			d.Text = fmt.Sprintf("%s is %s, but should be %s",
+				d.Name, Short(cmp.Or(d.Got, "absent")), Short(cmp.Or(d.Want, "absent")))
+			if e.stateKey() != "" {
 				d.Text += ", at the key " + Short(e.stateKey())
 			}
 			list = append(list, d)
@@ -183,7 +213,13 @@ func diff(want, got Snapshot, duplicates map[entryKey][]bool) []Difference {
 		extra = slices.Delete(extra, i, i+1)
 	}
 	for _, e := range extra {
-		list = append(list, Difference{Kind: Extra, Source: e.Source, Expires: e.Row[ExpiresField] != "", Name: "extra " + e.Source, Text: describe(e, "has the extra row", "gets the extra message", "also takes effect with")})
+		list = append(list, Difference{
+			Kind:    Extra,
+			Source:  e.Source,
+			Expires: e.Row[ExpiresField] != "",
+			Name:    "extra " + e.Source,
+			Text:    describe(e, "has the extra row", "gets the extra message", "also takes effect with"),
+		})
 	}
 	rank := func(d Difference) string {
 		followsFromRow := strings.HasPrefix(d.Got, `"<new `) && strings.HasPrefix(d.Want, `"<new `)
@@ -213,7 +249,8 @@ func nearest(e Entry, candidates Snapshot) (best int, fields []string) {
 		if candidates[i].stateKey() != e.stateKey() {
 			continue
 		}
-		differing, shared := map[string]bool{}, 0
+		differing := map[string]bool{}
+		shared := 0
 		for name, value := range e.Row {
 			if candidates[i].Row[name] != value {
 				differing[name] = true
@@ -227,7 +264,8 @@ func nearest(e Entry, candidates Snapshot) (best int, fields []string) {
 			}
 		}
 		if shared > 0 && (best < 0 || len(differing) < len(fields)) {
-			best, fields = i, sortedKeys(differing)
+			best = i
+			fields = sortedKeys(differing)
 		}
 	}
 	return best, fields

@@ -65,7 +65,8 @@ func isSent(source string) bool {
 // TableNamed returns the source of r that a statement may mean by the given name.
 func TableNamed(name string, snap Snapshot) string {
 	for _, source := range snap.Sources() {
-		if strings.EqualFold(source, strings.TrimPrefix(name, "public.")) || IsTable(source) && strings.HasSuffix(source, "."+name) {
+		if strings.EqualFold(source, strings.TrimPrefix(name, "public.")) ||
+			IsTable(source) && strings.HasSuffix(source, "."+name) {
 			return source
 		}
 	}

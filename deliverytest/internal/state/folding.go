@@ -50,7 +50,8 @@ func (snap Snapshot) Exposed(patterns []string) Snapshot {
 		below := source + "." + name + "."
 		return slices.ContainsFunc(patterns, func(pattern string) bool {
 			at := strings.IndexAny(pattern, `*?[\`)
-			return strings.HasPrefix(pattern, below) || at >= 0 && (strings.HasPrefix(below, pattern[:at]) || strings.HasPrefix(pattern[:at], below))
+			return strings.HasPrefix(pattern, below) ||
+				at >= 0 && (strings.HasPrefix(below, pattern[:at]) || strings.HasPrefix(pattern[:at], below))
 		})
 	})
 }
@@ -68,7 +69,8 @@ func (ph *Placeholders) isConstant(e Entry, name string) bool {
 	isConstant := true
 	for field, literal := range (Row{name: literal}).unfolded() {
 		field = e.Source + "." + field
-		isConstant = isConstant && ph.isStable(field, literal) && !slices.ContainsFunc(ph.partsOf(field, literal, e.Clock), func(p part) bool { return p.kind >= clockTime })
+		isConstant = isConstant && ph.isStable(field, literal) &&
+			!slices.ContainsFunc(ph.partsOf(field, literal, e.Clock), func(p part) bool { return p.kind >= clockTime })
 	}
 	if isConstant { // any other may be new in each run
 		ph.constants.Store(w, true)
@@ -79,11 +81,13 @@ func (ph *Placeholders) isConstant(e Entry, name string) bool {
 // agreeFolded reports whether two results have folded literals, and agree with those as they are.
 func (ph *Placeholders) agreeFolded(want, got Snapshot, agree func(want, got Snapshot) bool) bool {
 	ph.mu.RLock()
-	hasFolded, isConstant := false, true
+	hasFolded := false
+	isConstant := true
 	for _, e := range slices.Concat(want, got) {
 		for name, literal := range e.Row {
 			if isFolded(literal) {
-				hasFolded, isConstant = true, isConstant && ph.isConstant(e, name)
+				hasFolded = true
+				isConstant = isConstant && ph.isConstant(e, name)
 			}
 		}
 	}

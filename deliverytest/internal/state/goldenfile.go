@@ -73,7 +73,8 @@ func (f *GoldenFile) Encode() []byte {
 		}
 		var sources []string
 		for _, source := range sortedKeys(rows) {
-			sources = append(sources, "\n\t\t"+Quote(source)+": [\n\t\t\t"+strings.Join(rows[source], ",\n\t\t\t")+"\n\t\t]")
+			lines := strings.Join(rows[source], ",\n\t\t\t")
+			sources = append(sources, "\n\t\t"+Quote(source)+": [\n\t\t\t"+lines+"\n\t\t]")
 		}
 		if len(sources) == 0 {
 			return "{}"
@@ -84,8 +85,12 @@ func (f *GoldenFile) Encode() []byte {
 	for _, table := range f.unchanged {
 		unchanged = append(unchanged, Quote(table))
 	}
-	return fmt.Appendf(nil, "{\n\t\"version\": %d,\n\t\"recorded\": [%q, %q, %q],\n\t\"written\": %s,\n\t\"deleted\": %s,\n\t\"unchanged\": [%s]\n}\n",
-		f.Version, f.recorded.Epoch.Format(time.RFC3339), f.recorded.Began.Format(time.RFC3339), f.recorded.Ended.Format(time.RFC3339),
+	return fmt.Appendf(nil, "{\n\t\"version\": %d,\n\t\"recorded\": [%q, %q, %q],\n"+
+		"\t\"written\": %s,\n\t\"deleted\": %s,\n\t\"unchanged\": [%s]\n}\n",
+		f.Version,
+		f.recorded.Epoch.Format(time.RFC3339),
+		f.recorded.Began.Format(time.RFC3339),
+		f.recorded.Ended.Format(time.RFC3339),
 		section(false), section(true), strings.Join(unchanged, ", "))
 }
 
@@ -94,10 +99,11 @@ func Decode(name string, data []byte) (*GoldenFile, error) {
 	data = bytes.TrimPrefix(data, []byte("\ufeff"))
 	var sections map[string]json.RawMessage
 	var stored struct {
-		Version          int
-		Recorded         [3]time.Time
-		Written, Deleted map[string][]map[string]json.RawMessage
-		Unchanged        []string
+		Version   int
+		Recorded  [3]time.Time
+		Written   map[string][]map[string]json.RawMessage
+		Deleted   map[string][]map[string]json.RawMessage
+		Unchanged []string
 	}
 	json.Unmarshal(data, &sections) // the next call has the same errors
 	err := json.Unmarshal(data, &stored)
@@ -112,25 +118,34 @@ func Decode(name string, data []byte) (*GoldenFile, error) {
 	case errors.As(err, &badSyntax):
 		offset = badSyntax.Offset
 	case stored.Version < 1 || stored.Version > FileVersion:
-		err = fmt.Errorf("the file has version %d, but this release reads only versions 1 to %d", stored.Version, FileVersion)
+		err = fmt.Errorf("the file has version %d, but this release reads only versions 1 to %d",
+			stored.Version, FileVersion)
 	case errors.As(err, &badType):
-		offset, err = badType.Offset, fmt.Errorf("unexpected %s in %s", badType.Value, badType.Field)
+		offset = badType.Offset
+		err = fmt.Errorf("unexpected %s in %s", badType.Value, badType.Field)
 	case err == nil && !slices.Equal(sortedKeys(sections), wanted):
 		err = fmt.Errorf("the file has the sections %q, but must have %q", sortedKeys(sections), wanted)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("%s:%d: %w", name, 1+bytes.Count(data[:offset], []byte("\n")), err)
 	}
-	f := &GoldenFile{Version: stored.Version, recorded: Clock{Epoch: stored.Recorded[0], Began: stored.Recorded[1], Ended: stored.Recorded[2]}, unchanged: stored.Unchanged}
+	f := &GoldenFile{
+		Version:   stored.Version,
+		recorded:  Clock{Epoch: stored.Recorded[0], Began: stored.Recorded[1], Ended: stored.Recorded[2]},
+		unchanged: stored.Unchanged,
+	}
 	for i, section := range []map[string][]map[string]json.RawMessage{stored.Written, stored.Deleted} {
 		for _, source := range sortedKeys(section) {
 			for _, fields := range section[source] {
 				row := Row{}
 				for name, literal := range fields {
-					if row[name] = string(literal); literal[0] == '"' {
-						row[name] = Quote(unquote(row[name]))
-					} else if literal[0] == '{' || literal[0] == '[' {
-						row[name] = strings.Join(strings.Fields(row[name]), "")
+					switch text := string(literal); text[0] {
+					case '"':
+						row[name] = Quote(unquote(text))
+					case '{', '[':
+						row[name] = strings.Join(strings.Fields(text), "")
+					default:
+						row[name] = text
 					}
 				}
 				f.entries = append(f.entries, Entry{Source: source, Row: row, IsRemoved: i == 1})

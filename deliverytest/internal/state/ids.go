@@ -20,17 +20,20 @@ var numberedID = regexp.MustCompile(`<new ([^<>]*)#(\w+)>`)
 func nameIDs(rows []splitEntry) {
 	type use struct {
 		*part
-		field, row string
+		field string
+		row   string
 	}
 	wholes := map[string]bool{}
 	for _, r := range rows {
 		for _, parts := range r.parts {
-			if parts[0].isWhole = len(parts) == 1; parts[0].isWhole && parts[0].kind == generated {
+			parts[0].isWhole = len(parts) == 1
+			if parts[0].isWhole && parts[0].kind == generated {
 				wholes[parts[0].text] = true
 			}
 		}
 	}
-	uses, order := map[fieldText][]use{}, []fieldText(nil)
+	uses := map[fieldText][]use{}
+	var order []fieldText
 	for _, r := range rows {
 		text := ""
 		for _, name := range sortedKeys(r.parts) {
@@ -40,7 +43,8 @@ func nameIDs(rows []splitEntry) {
 					if text == "" {
 						text = r.Row.String()
 					}
-					if uses[id] = append(uses[id], use{p, field, text}); len(uses[id]) == 1 {
+					uses[id] = append(uses[id], use{p, field, text})
+					if len(uses[id]) == 1 {
 						order = append(order, id)
 					}
 				}
@@ -48,14 +52,19 @@ func nameIDs(rows []splitEntry) {
 		}
 	}
 	rank := func(u use) string {
-		return fmt.Sprintf("%t %t %t %3d %s", !u.isWhole, !IsTable(u.field), !strings.HasSuffix(u.field, ".id"), len(u.field), u.field)
+		return fmt.Sprintf("%t %t %t %3d %s",
+			!u.isWhole, !IsTable(u.field), !strings.HasSuffix(u.field, ".id"), len(u.field), u.field)
 	}
-	byOrigin, isShared := map[string][]fieldText{}, map[string]bool{}
+	byOrigin := map[string][]fieldText{}
+	isShared := map[string]bool{}
 	for _, id := range order {
 		origin := slices.MinFunc(uses[id], func(a, b use) int { return strings.Compare(rank(a), rank(b)) })
 		byOrigin[origin.field] = append(byOrigin[origin.field], id)
 		// It may be that of a process or a batch, which a fault changes.
-		isShared[origin.field] = isShared[origin.field] || id.field != "" || slices.ContainsFunc(uses[id], func(u use) bool { return u.field == origin.field && u.row != origin.row })
+		isInOtherRow := func(u use) bool { return u.field == origin.field && u.row != origin.row }
+		if id.field != "" || slices.ContainsFunc(uses[id], isInOtherRow) {
+			isShared[origin.field] = true
+		}
 		for _, u := range uses[id] {
 			u.hasOrigin = origin.isWhole
 		}
@@ -63,7 +72,8 @@ func nameIDs(rows []splitEntry) {
 	for origin, ids := range byOrigin {
 		for i, id := range ids {
 			for _, u := range uses[id] {
-				if u.placeholder = "<new " + origin + ">"; len(ids) > 1 && !isShared[origin] {
+				u.placeholder = "<new " + origin + ">"
+				if len(ids) > 1 && !isShared[origin] {
 					u.placeholder = fmt.Sprintf("<new %s#%d>", origin, i+1)
 				}
 			}
@@ -108,9 +118,13 @@ func withoutNumbers(snap Snapshot) Snapshot {
 // again wherever the ID of its row occurs. Each number is replaced by a hash of the entries around it. Equal
 // results then stay equal. First those are only the rows at its home, which shows best which field is wrong.
 func misplacedIDs(want, got Snapshot) []Difference {
-	sides, origins := []Snapshot{want, got}, map[string]int{}
+	sides := []Snapshot{want, got}
+	origins := map[string]int{}
 	for side, snap := range sides {
-		renumber(snap, func(_, origin string) string { origins[origin] |= 1 << side; return "" })
+		renumber(snap, func(_, origin string) string {
+			origins[origin] |= 1 << side
+			return ""
+		})
 	}
 	if len(origins) == 0 {
 		return nil
@@ -121,7 +135,9 @@ func misplacedIDs(want, got Snapshot) []Difference {
 		isUnequal[e.key()] = true
 	}
 	for side, snap := range sides {
-		snap = slices.DeleteFunc(slices.Clone(snap), func(e Entry) bool { return e.IsRemoved || isUnequal[withoutNumbers(Snapshot{e})[0].key()] })
+		snap = slices.DeleteFunc(slices.Clone(snap), func(e Entry) bool {
+			return e.IsRemoved || isUnequal[withoutNumbers(Snapshot{e})[0].key()]
+		})
 		sides[side] = renumber(snap, func(placeholder, origin string) string {
 			if origins[origin] != 3 {
 				return ""
@@ -167,7 +183,11 @@ func describeMisplaced(missing, extra Snapshot) []Difference {
 			if field := e.Source + "." + name; j >= 0 && missing[i].Row[name] != extra[j].Row[name] {
 				isOrigin := e.Row[name] == Quote("<new "+field+">")
 				byOrigin[isOrigin] = append(byOrigin[isOrigin], Difference{
-					Kind: Changed, Source: e.Source, Field: name, Name: field, Text: fmt.Sprintf("%s has the ID of another row than it should, in %s", field, Short(e.Row.String())),
+					Kind:   Changed,
+					Source: e.Source,
+					Field:  name,
+					Name:   field,
+					Text:   fmt.Sprintf("%s has the ID of another row than it should, in %s", field, Short(e.Row.String())),
 				})
 			}
 		}

@@ -18,7 +18,9 @@ func duplicatesIn(rows []splitEntry) (indices []int) {
 		if !isSent(r.Source) {
 			continue
 		}
-		k := render(rows[i:i+1], func(p *part) string { return map[partKind]string{clockTime: "<now>", amount: p.placeholder}[p.kind] })[0].key()
+		k := render(rows[i:i+1], func(p *part) string {
+			return map[partKind]string{clockTime: "<now>", amount: p.placeholder}[p.kind]
+		})[0].key()
 		if seen[k] {
 			indices = append(indices, i)
 		}
@@ -46,6 +48,7 @@ func (ph *Placeholders) hasID(message splitEntry, snap Snapshot) bool {
 			}
 		}
 	}
+	isStored := func(w string) bool { return stored[w] }
 	for name, literal := range message.Row {
 		text := unquote(literal)
 		switch {
@@ -54,7 +57,7 @@ func (ph *Placeholders) hasID(message splitEntry, snap Snapshot) bool {
 			return true
 		case slices.ContainsFunc(message.parts[name], func(p part) bool { return p.kind == generated }):
 			return true
-		case stored[text], slices.ContainsFunc(wordPattern.FindAllString(wordsOf(literal), -1), func(w string) bool { return stored[w] }):
+		case stored[text], slices.ContainsFunc(wordPattern.FindAllString(wordsOf(literal), -1), isStored):
 			return true
 		}
 	}
@@ -91,7 +94,9 @@ func identifiesEntity(e Entry, name string, snap Snapshot) bool {
 		isOther, isDistinct := false, false
 		for field, literal := range e.Row {
 			if _, isTime := timeOf(literal); other.Row[field] != literal && !strings.HasPrefix(field, headerPrefix) {
-				isOther, isDistinct = true, isDistinct || isTime || !numberPattern.MatchString(literal) || words.Version.MatchString(field)
+				isOther = true
+				isDistinct = isDistinct || isTime || !numberPattern.MatchString(literal) ||
+					words.Version.MatchString(field)
 			}
 		}
 		return other.Source == e.Source && other.Row[name] == e.Row[name] && isOther && !isDistinct
@@ -101,7 +106,8 @@ func identifiesEntity(e Entry, name string, snap Snapshot) bool {
 // Reordered returns a difference for each topic on which got has the first copies of two messages about one entity in another order than want.
 func (ph *Placeholders) Reordered(want, got Snapshot) []Difference {
 	isAny := func(_, _ Row) bool { return true }
-	if !got.HasMessages() || ph.agreeFolded(want, got, func(want, got Snapshot) bool { return len(ph.diff(want, got))+len(ph.reordered(want, got, isAny)) == 0 }) {
+	agree := func(want, got Snapshot) bool { return len(ph.diff(want, got))+len(ph.reordered(want, got, isAny)) == 0 }
+	if !got.HasMessages() || ph.agreeFolded(want, got, agree) {
 		return nil
 	}
 	return ph.reordered(want.unfolded(), got.unfolded(), ph.isSameEntity)
@@ -110,16 +116,19 @@ func (ph *Placeholders) Reordered(want, got Snapshot) []Difference {
 func (ph *Placeholders) reordered(want, got Snapshot, isSameEntity func(a, b Row) bool) (list []Difference) {
 	a, b := ph.split(want), ph.split(got)
 	matchTimes(a, b)
-	positions, numberedWant := map[entryKey][]int{}, render(a, ownPlaceholder)
+	positions := map[entryKey][]int{}
+	numberedWant := render(a, ownPlaceholder)
 	for i, e := range withoutNumbers(numberedWant) {
 		positions[e.key()] = append(positions[e.key()], i)
 	}
 	ph.mu.RLock()
 	defer ph.mu.RUnlock()
-	duplicates, sent := duplicatesIn(b), map[string][]int{}
+	duplicates := duplicatesIn(b)
+	sent := map[string][]int{}
 	for i, e := range withoutNumbers(render(b, ownPlaceholder)) {
 		k := e.key()
-		if !strings.HasPrefix(e.Source, TopicPrefix) || ph.unordered[e.Source] || slices.Contains(duplicates, i) || len(positions[k]) != 1 {
+		if !strings.HasPrefix(e.Source, TopicPrefix) || ph.unordered[e.Source] ||
+			slices.Contains(duplicates, i) || len(positions[k]) != 1 {
 			continue
 		}
 		at := positions[k][0]
@@ -129,8 +138,11 @@ func (ph *Placeholders) reordered(want, got Snapshot, isSameEntity func(a, b Row
 		if early >= 0 && !slices.ContainsFunc(list, func(d Difference) bool { return d.Source == e.Source }) {
 			first := withoutNumbers(numberedWant)[sent[e.Source][early]]
 			list = append(list, Difference{
-				Kind: Reordered, Source: e.Source, Name: "order of " + e.Source,
-				Text: fmt.Sprintf("the topic %s gets %s before %s", strings.TrimPrefix(e.Source, TopicPrefix), Short(first.Row.String()), Short(k.row)),
+				Kind:   Reordered,
+				Source: e.Source,
+				Name:   "order of " + e.Source,
+				Text: fmt.Sprintf("the topic %s gets %s before %s",
+					strings.TrimPrefix(e.Source, TopicPrefix), Short(first.Row.String()), Short(k.row)),
 			})
 		}
 		sent[e.Source] = append(sent[e.Source], at)
@@ -146,7 +158,8 @@ func (ph *Placeholders) isSameEntity(a, b Row) bool {
 	}
 	for name, literal := range a {
 		isGiven := len(literal) > len(`"a"`) && literal[0] == '"' && strings.Contains(ph.messages, unquote(literal))
-		if b[name] == literal && !isBlank(literal) && !strings.HasPrefix(name, headerPrefix) && (isGiven || words.EntityID.MatchString(name) || strings.HasPrefix(literal, `"<new `)) {
+		isID := isGiven || words.EntityID.MatchString(name) || strings.HasPrefix(literal, `"<new `)
+		if b[name] == literal && !isBlank(literal) && !strings.HasPrefix(name, headerPrefix) && isID {
 			return true
 		}
 	}

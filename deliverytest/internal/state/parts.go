@@ -39,11 +39,13 @@ const (
 
 // A part is a piece of a value. Its mask, if it has one, stands for it.
 type part struct {
-	kind              partKind
-	text, placeholder string
+	kind        partKind
+	text        string
+	placeholder string
 
 	// For a generated one, isWhole reports whether it is all of its value, and hasOrigin whether any field has it so.
-	isWhole, hasOrigin bool
+	isWhole   bool
+	hasOrigin bool
 
 	// A time has these. Its run may have moved it back by one of the shifts.
 	timestamp
@@ -108,7 +110,8 @@ func (ph *Placeholders) splitLocked(snap Snapshot) (rows []splitEntry) {
 			if ph.isConstant(e, name) {
 				continue
 			}
-			if parts := ph.partsOf(e.Source+"."+name, literal, e.Clock); len(parts) > 1 || len(parts) == 1 && parts[0].kind != plain {
+			parts := ph.partsOf(e.Source+"."+name, literal, e.Clock)
+			if len(parts) > 1 || len(parts) == 1 && parts[0].kind != plain {
 				all[name] = parts
 			}
 		}
@@ -119,7 +122,8 @@ func (ph *Placeholders) splitLocked(snap Snapshot) (rows []splitEntry) {
 }
 
 func (ph *Placeholders) partsOf(field, literal string, c Clock) (parts []part) {
-	f, text := ph.fields[field], unquote(literal)
+	f := ph.fields[field]
+	text := unquote(literal)
 	for _, r := range f.amounts {
 		if n, err := strconv.ParseFloat(text, 64); err == nil && r.lo <= n && n <= r.hi {
 			return []part{{kind: amount, text: text, placeholder: r.placeholder()}}
@@ -142,7 +146,8 @@ func (ph *Placeholders) partsOf(field, literal string, c Clock) (parts []part) {
 			parts = append(parts, p)
 			continue
 		}
-		parts = append(parts, splitAt(wordPattern, p.text, func(word string) []part { return ph.splitWord(field, word) })...)
+		splitWord := func(word string) []part { return ph.splitWord(field, word) }
+		parts = append(parts, splitAt(wordPattern, p.text, splitWord)...)
 	}
 	return parts
 }
@@ -152,7 +157,8 @@ func splitAt(pattern *regexp.Regexp, text string, f func(match string) []part) (
 	end := 0
 	for _, at := range pattern.FindAllStringIndex(text, -1) {
 		if found := f(text[at[0]:at[1]]); found != nil {
-			parts, end = append(withPlain(parts, text[end:at[0]]), found...), at[1]
+			parts = append(withPlain(parts, text[end:at[0]]), found...)
+			end = at[1]
 		}
 	}
 	return withPlain(parts, text[end:])
@@ -199,7 +205,8 @@ func isUUID(text string) bool {
 // timePart decides whether the clock explains a time, which the undisturbed runs have had as often as seen says.
 func (ph *Placeholders) timePart(field, text string, at timestamp, seen frequency, c Clock) part {
 	p := part{kind: fixedTime, text: text, timestamp: at, offsets: at.offsets(c.Began, c.Ended), shifts: c.shifts()}
-	if p.isEarly = seen >= formerly; p.isEarly {
+	p.isEarly = seen >= formerly
+	if p.isEarly {
 		p.offsets = at.offsets(c.Epoch, c.Ended)
 	}
 	if seen == always && (at.unit == 0 || ph.given[at.at.UTC().String()]) { // two readings would not share a fraction
@@ -207,7 +214,9 @@ func (ph *Placeholders) timePart(field, text string, at timestamp, seen frequenc
 	}
 	for _, by := range p.shifts {
 		if now := p.offsets.plus(by); now.has(0) || !at.hasZone && now.has(zoneOf(c.Ended)) {
-			p.kind, p.offsets, p.shifts = clockTime, now, nil
+			p.kind = clockTime
+			p.offsets = now
+			p.shifts = nil
 			return p
 		}
 	}

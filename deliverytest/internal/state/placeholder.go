@@ -39,7 +39,10 @@ type Placeholders struct {
 }
 
 // A fieldText is a literal of a field, or a piece of one. The name of the field includes its source, and is empty for a UUID.
-type fieldText struct{ field, text string }
+type fieldText struct {
+	field string
+	text  string
+}
 
 // A frequency says how many undisturbed runs have had a word.
 type frequency int
@@ -54,22 +57,33 @@ const (
 // A fieldProfile says how the values of a field differ between undisturbed runs.
 type fieldProfile struct {
 	// followsClock is set if its times follow the clock, and varies if it has generated words. isOpaque is set if those are bytes with nothing in common.
-	followsClock, varies, isOpaque bool
-	amounts                        []amountRange
+	followsClock bool
+	varies       bool
+	isOpaque     bool
+	amounts      []amountRange
 	// isStableHeader is set for a header in which nothing but a time differs. No other is compared.
 	isStableHeader bool
 }
 
 // A amountRange holds the values of a number that depends a little on the clock, such as a fee by the second.
-type amountRange struct{ lo, hi float64 }
+type amountRange struct {
+	lo float64
+	hi float64
+}
 
 func (s amountRange) placeholder() string { return fmt.Sprintf("<about %.6g>", (s.lo+s.hi)/2) }
 
 // NewPlaceholders returns masks that keep the values of the seed, and those in the text of the messages.
 func NewPlaceholders(seed map[string][]string, messages string) *Placeholders {
 	ph := &Placeholders{
-		messages: messages, given: map[string]bool{}, seeded: map[string]bool{},
-		seen: map[fieldText]frequency{}, fields: map[string]fieldProfile{}, fixed: map[time.Time]bool{}, unordered: map[string]bool{}, constants: new(sync.Map),
+		messages:  messages,
+		given:     map[string]bool{},
+		seeded:    map[string]bool{},
+		seen:      map[fieldText]frequency{},
+		fields:    map[string]fieldProfile{},
+		fixed:     map[time.Time]bool{},
+		unordered: map[string]bool{},
+		constants: new(sync.Map),
 	}
 	keep := func(text string, isMessage bool) {
 		for _, token := range tokenPattern.FindAllString(text, -1) {
@@ -85,7 +99,8 @@ func NewPlaceholders(seed map[string][]string, messages string) *Placeholders {
 	for _, e := range (Seed{}).Changes(seed).unfolded() {
 		for name, literal := range e.Row {
 			if w := (fieldText{e.Source + "." + name, literal}); ph.seen[w] == never {
-				ph.seen[w], ph.seeded[literal] = always, true
+				ph.seen[w] = always
+				ph.seeded[literal] = true
 				keep(literal, false)
 			}
 		}
@@ -133,7 +148,8 @@ func samplesOf(snapshots []Snapshot) map[string]sample {
 				samples[field] = sample{}
 			}
 			o := samples[field][literal]
-			if o.count++; o.count == 1 {
+			o.count++
+			if o.count == 1 {
 				o.Entry = e
 			}
 			samples[field][literal] = o
@@ -144,7 +160,9 @@ func samplesOf(snapshots []Snapshot) map[string]sample {
 
 // without returns the literals of s that other has less often, in order.
 func (s sample) without(other sample) []string {
-	return slices.DeleteFunc(sortedKeys(s), func(literal string) bool { return other[literal].count >= s[literal].count })
+	return slices.DeleteFunc(sortedKeys(s), func(literal string) bool {
+		return other[literal].count >= s[literal].count
+	})
 }
 
 // Learn compares the results of the first undisturbed run with those of another, after each message.
@@ -158,13 +176,17 @@ func (ph *Placeholders) Learn(first, other []Snapshot) {
 		f, isKnown := ph.fields[field]
 		f.followsClock = f.followsClock || timesFollowClock(a[field], b[field])
 		ph.fields[field] = f
-		differing := slices.DeleteFunc(a[field].without(b[field]), func(literal string) bool { return !ph.hasNewWord(field, literal, a[field][literal].Clock) })
+		differing := slices.DeleteFunc(a[field].without(b[field]), func(literal string) bool {
+			return !ph.hasNewWord(field, literal, a[field][literal].Clock)
+		})
 		switch {
 		case strings.Contains(field, "."+headerPrefix):
 			hasNewID := func(literal string) bool {
-				return slices.ContainsFunc(ph.splitTokens(field, literal, unquote(literal), a[field][literal].Clock, false), func(p part) bool { return p.kind == generated })
+				parts := ph.splitTokens(field, literal, unquote(literal), a[field][literal].Clock, false)
+				return slices.ContainsFunc(parts, func(p part) bool { return p.kind == generated })
 			}
-			f.isStableHeader = (f.isStableHeader || !isKnown) && len(differing) == 0 && !slices.ContainsFunc(sortedKeys(a[field]), hasNewID)
+			f.isStableHeader = (f.isStableHeader || !isKnown) && len(differing) == 0 &&
+				!slices.ContainsFunc(sortedKeys(a[field]), hasNewID)
 		case a[field].size() == b[field].size(): // the values of a missing row are not generated
 			f.learn(differing, a[field], b[field])
 		}
@@ -186,9 +208,11 @@ func vocabulary(samples, other map[string]sample) map[fieldText]int {
 	for field, s := range samples {
 		differs := len(s.without(other[field]))+len(other[field].without(s)) > 0
 		for literal, o := range s {
-			text, own := wordsOf(literal), []string{literal}
+			text := wordsOf(literal)
+			own := []string{literal}
 			for _, token := range tokenPattern.FindAllString(text, -1) {
-				own, all[fieldText{"", token}] = append(own, token), 1
+				own = append(own, token)
+				all[fieldText{"", token}] = 1
 			}
 			if !differs {
 				text = ""
@@ -252,8 +276,12 @@ func timesFollowClock(a, b sample) bool {
 // hasNewWord reports whether a literal that only one run has differs in more than its UUIDs and times.
 func (ph *Placeholders) hasNewWord(field, literal string, c Clock) bool {
 	text := unquote(literal)
-	return bytesOf(text) != nil || slices.ContainsFunc(ph.splitTokens(field, literal, text, c, true), func(p part) bool {
-		return p.kind == plain && slices.ContainsFunc(wordPattern.FindAllString(p.text, -1), func(w string) bool { return !ph.isStable(field, w) })
+	if bytesOf(text) != nil {
+		return true
+	}
+	isNew := func(w string) bool { return !ph.isStable(field, w) }
+	return slices.ContainsFunc(ph.splitTokens(field, literal, text, c, true), func(p part) bool {
+		return p.kind == plain && slices.ContainsFunc(wordPattern.FindAllString(p.text, -1), isNew)
 	})
 }
 
@@ -269,7 +297,8 @@ func (f *fieldProfile) learn(literals []string, a, b sample) {
 				second := bytesOf(unquote(other))
 				return isProtobuf(raw) && isProtobuf(second) || shareBytes(raw, second)
 			}
-			f.varies, f.isOpaque = true, f.isOpaque || !f.varies && !slices.ContainsFunc(b.without(a), isAlike)
+			f.isOpaque = f.isOpaque || !f.varies && !slices.ContainsFunc(b.without(a), isAlike)
+			f.varies = true
 		case numberPattern.MatchString(literal) && !isID(literal, a, b):
 			amounts = append(amounts, valueOf(literal))
 		case !words.StatusValue.MatchString(literal) || words.Unpronounceable.MatchString(literal):
@@ -301,7 +330,8 @@ const SequenceOffset = 500
 // fraction is not, and neither is one that replaces a number of the seed, unless a sequence has made it.
 func isID(literal string, a, b sample) bool {
 	n := math.Abs(valueOf(literal))
-	if _, isSerial := b[fmt.Sprint(int64(n)+SequenceOffset)]; isSerial || n >= 1<<32 && !strings.Contains(literal, ".") {
+	_, isSerial := b[fmt.Sprint(int64(n)+SequenceOffset)]
+	if isSerial || n >= 1<<32 && !strings.Contains(literal, ".") {
 		return true
 	}
 	return n >= 1000 && !strings.Contains(literal, ".") && len(a.replaced()) == 0
@@ -320,7 +350,8 @@ func (s sample) replaced() (numbers []float64) {
 // addAmount takes x and y for the same amount, if they differ much less than x does from what was there before.
 // To apply or to lose the change then leads far outside their spread.
 func (f *fieldProfile) addAmount(x, y float64, s sample) {
-	width, change := math.Abs(x-y), math.Abs(x)
+	width := math.Abs(x - y)
+	change := math.Abs(x)
 	for literal := range s {
 		if before := valueOf(literal); before != x {
 			change = min(change, math.Abs(x-before))

@@ -25,9 +25,12 @@ func clockOf(run int) Clock {
 
 // compare learns from two undisturbed results, and names the differences of a third.
 func compare(seed map[string][]string, messages string, first, second, got Snapshot, shifts ...time.Duration) string {
-	ph, c := NewPlaceholders(seed, messages), clockOf(2)
-	first, second, c.Shifts = first.At(clockOf(0)), second.At(clockOf(1)), shifts
-	if ph.Learn([]Snapshot{first}, []Snapshot{second}); len(ph.Diff(first, second)) > 0 {
+	ph := NewPlaceholders(seed, messages)
+	first, second = first.At(clockOf(0)), second.At(clockOf(1))
+	c := clockOf(2)
+	c.Shifts = shifts
+	ph.Learn([]Snapshot{first}, []Snapshot{second})
+	if len(ph.Diff(first, second)) > 0 {
 		return "cannot tell"
 	}
 	return names(append(ph.Diff(first, got.At(c)), ph.Reordered(first, got.At(c))...))
@@ -219,7 +222,8 @@ func TestRandomValues(t *testing.T) {
 		"invoice": func() string { return fmt.Sprintf(`"INV-20270105-%08d"`, random.Intn(1e8)) },
 	} {
 		for range 25 {
-			ph, first := NewPlaceholders(nil, ""), one(generate()).At(clockOf(0))
+			ph := NewPlaceholders(nil, "")
+			first := one(generate()).At(clockOf(0))
 			ph.Learn([]Snapshot{first}, []Snapshot{one(generate()).At(clockOf(1))})
 			for range 10 {
 				got := one(generate()).At(clockOf(2))

@@ -58,7 +58,9 @@ func (rec Recorder) Record(snap Snapshot) *GoldenFile {
 		f.recorded.Ended = f.recorded.Ended.Add(time.Second) // the file has no fraction
 	}
 	changed := f.entries.Sources()
-	f.unchanged = slices.DeleteFunc(sortedKeys(rec.Seed), func(table string) bool { return slices.Contains(changed, table) || rec.Ignored(table, "") })
+	f.unchanged = slices.DeleteFunc(sortedKeys(rec.Seed), func(table string) bool {
+		return slices.Contains(changed, table) || rec.Ignored(table, "")
+	})
 	return f
 }
 
@@ -96,7 +98,8 @@ func (rec Recorder) uuidNames(rows []splitEntry) map[string][]string {
 	names, spellings := map[string][]string{}, map[string][]string{}
 	for _, r := range rows {
 		r.each(func(_ string, p *part) {
-			if id := strings.ToLower(p.text); p.kind == givenUUID && isRandom(id) && !slices.Contains(spellings[id], p.text) {
+			id := strings.ToLower(p.text)
+			if p.kind == givenUUID && isRandom(id) && !slices.Contains(spellings[id], p.text) {
 				spellings[id] = append(spellings[id], p.text)
 			}
 		})
@@ -154,7 +157,8 @@ func (rec Recorder) Diff(f *GoldenFile, snap Snapshot) []Difference {
 	if len(snap) == 0 {
 		return diff(f.entries.Without(rec.Ignored), nil, nil)
 	}
-	want, clock := f.entries.Without(rec.Ignored), snap[0].Clock
+	want := f.entries.Without(rec.Ignored)
+	clock := snap[0].Clock
 	translate := func(snap Snapshot) (_, _ Snapshot) {
 		snap = snap.unfolded().Without(rec.Ignored, f.Unknown())
 		if f.Version == 1 {
@@ -185,10 +189,13 @@ func (rec Recorder) Diff(f *GoldenFile, snap Snapshot) []Difference {
 
 // translate returns the entries want of f, and r with the masks and the times that f has for its values.
 func (rec Recorder) translate(f *GoldenFile, want, snap Snapshot, clock Clock) (stored, got Snapshot) {
-	rows, byField := rec.split(snap), samplesOf([]Snapshot{want})
+	rows := rec.split(snap)
+	byField := samplesOf([]Snapshot{want})
 	all := fmt.Sprint(want)
 	matchTimes(rows, nil)
-	places, times, present := rec.uuidNames(rows), map[string][]*part{}, map[string]bool{}
+	places := rec.uuidNames(rows)
+	times := map[string][]*part{}
+	present := map[string]bool{}
 	for _, r := range rows {
 		r.each(func(field string, p *part) {
 			switch {
@@ -198,7 +205,8 @@ func (rec Recorder) translate(f *GoldenFile, want, snap Snapshot, clock Clock) (
 				p.placeholder = anyAmount
 			case p.kind != givenUUID:
 			case len(places[p.text]) > 0 && !strings.Contains(all, p.text):
-				p.placeholder = places[p.text][max(0, slices.IndexFunc(places[p.text], func(name string) bool { return strings.Contains(all, name) }))]
+				isInFile := func(name string) bool { return strings.Contains(all, name) }
+				p.placeholder = places[p.text][max(0, slices.IndexFunc(places[p.text], isInFile))]
 			case strings.Contains(all, p.text):
 				present[p.text] = true
 			case rec.mayBeNew(p.text):
@@ -212,7 +220,8 @@ func (rec Recorder) translate(f *GoldenFile, want, snap Snapshot, clock Clock) (
 	}
 	got = rec.withoutSecrets(render(rows, ownPlaceholder)).rewrite(func(e Entry, name string) string {
 		s := byField[e.Source+"."+name]
-		if _, isStored := s[e.Row[name]]; !isStored && !e.IsRemoved && s[Quote(anyAmount)].Row != nil && numberPattern.MatchString(e.Row[name]) {
+		_, isStored := s[e.Row[name]]
+		if !isStored && !e.IsRemoved && s[Quote(anyAmount)].Row != nil && numberPattern.MatchString(e.Row[name]) {
 			return Quote(anyAmount)
 		}
 		return c.replaceLooseDates(e.Row[name])
@@ -238,5 +247,6 @@ func (rec Recorder) mayBeNew(id string) bool {
 
 // IsIdentity reports whether d is about a key or an ID, by which a service or its consumers may find duplicates.
 func (d Difference) IsIdentity() bool {
-	return d.Field == keyField || words.MessageID.MatchString(d.Field) || words.EntityID.MatchString(d.Field) || IsInbox(d.Source)
+	return d.Field == keyField || words.MessageID.MatchString(d.Field) ||
+		words.EntityID.MatchString(d.Field) || IsInbox(d.Source)
 }

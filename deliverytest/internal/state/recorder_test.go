@@ -18,7 +18,8 @@ type execution struct {
 
 func (e execution) recorder() (Recorder, Snapshot) {
 	later := e.at.Add(3 * time.Second)
-	ph, first := NewPlaceholders(e.seed, e.messages), e.runs(0, e.at).At(clockAt(e.at))
+	ph := NewPlaceholders(e.seed, e.messages)
+	first := e.runs(0, e.at).At(clockAt(e.at))
 	ph.Learn([]Snapshot{first}, []Snapshot{e.runs(1, later).At(clockAt(later))})
 	return Recorder{ph, e.seed, Patterns(e.ignored), nil}, first
 }

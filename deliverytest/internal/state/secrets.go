@@ -60,7 +60,8 @@ func IsKnown(text string, messages []string, tables map[string][]string) bool {
 		parts := strings.Split(m, text)
 		for i := 1; i < len(parts); i++ {
 			before, _ := utf8.DecodeLastRuneInString(parts[i-1])
-			if after, _ := utf8.DecodeRuneInString(parts[i]); !unicode.In(before, unicode.L, unicode.N) && !unicode.In(after, unicode.L, unicode.N) {
+			after, _ := utf8.DecodeRuneInString(parts[i])
+			if !unicode.In(before, unicode.L, unicode.N) && !unicode.In(after, unicode.L, unicode.N) {
 				return true
 			}
 		}

@@ -46,7 +46,8 @@ type Seed map[string][]string
 func (s Seed) Changes(tables map[string][]string) (changes Snapshot) {
 	compare := func(table string) {
 		// Most rows keep their order, and need not be counted.
-		counts, now := map[string]int{}, tables[table]
+		counts := map[string]int{}
+		now := tables[table]
 		for _, row := range s[table] {
 			if len(now) > 0 && now[0] == row {
 				now = now[1:]
@@ -59,7 +60,11 @@ func (s Seed) Changes(tables map[string][]string) (changes Snapshot) {
 		}
 		for row, count := range counts {
 			for range max(count, -count) {
-				changes = append(changes, Entry{Source: table, Row: rowForm{isTable: true, folds: true}.read("value", []byte(row)), IsRemoved: count < 0})
+				changes = append(changes, Entry{
+					Source:    table,
+					Row:       rowForm{isTable: true, folds: true}.read("value", []byte(row)),
+					IsRemoved: count < 0,
+				})
 			}
 		}
 	}
@@ -128,7 +133,10 @@ func Envelope(key, id string, headers map[string]string, body []byte) Row {
 }
 
 // A rowForm says how JSON becomes a row: whether its outer fields are columns, and whether large values stay folded.
-type rowForm struct{ isTable, folds bool }
+type rowForm struct {
+	isTable bool
+	folds   bool
+}
 
 // flatten returns all fields of a JSON object that is no message. Any other value becomes the field name.
 func flatten(name string, encoded []byte) Row { return rowForm{isTable: true}.read(name, encoded) }
@@ -148,7 +156,8 @@ func (r Row) add(name string, value json.RawMessage, form rowForm) {
 	value = bytes.TrimSpace(value)
 	switch names, parts := partsIn(value); {
 	case len(value) == 0:
-	case form.folds && name != "" && len(parts) > 0 && len(value) >= foldSize && !slices.ContainsFunc(parts, func(p json.RawMessage) bool { return len(p) >= foldSize }):
+	case form.folds && name != "" && len(parts) > 0 && len(value) >= foldSize &&
+		!slices.ContainsFunc(parts, func(p json.RawMessage) bool { return len(p) >= foldSize }):
 		r[name] = string(value)
 	case len(parts) > 0:
 		for i, part := range parts {
@@ -161,7 +170,8 @@ func (r Row) add(name string, value json.RawMessage, form rowForm) {
 			return
 		}
 		// Readers do not notice whether a whole body or column is text or bytes.
-		if r.add(name, []byte(text), form); encoding == "base64" || strings.Contains(name, ".") || name != "" && !form.isTable {
+		r.add(name, []byte(text), form)
+		if encoding == "base64" || strings.Contains(name, ".") || name != "" && !form.isTable {
 			r[below(encodingField)] = Quote(encoding)
 		}
 	default:
@@ -231,7 +241,8 @@ func unquote(literal string) (text string) {
 
 // isBlank reports whether a literal is absent, or a zero value.
 func isBlank(literal string) bool {
-	return slices.Contains([]string{"", "null", `""`, "0", "false", "{}", "[]"}, literal) || strings.HasPrefix(literal, `"0001-01-01`)
+	return slices.Contains([]string{"", "null", `""`, "0", "false", "{}", "[]"}, literal) ||
+		strings.HasPrefix(literal, `"0001-01-01`)
 }
 
 // String returns r as a JSON object, with its fields in order, and then its headers.

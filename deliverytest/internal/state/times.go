@@ -29,7 +29,9 @@ const (
 // A Clock says when a run has read its times.
 type Clock struct {
 	// Epoch is the start of the test program. A time in a message or in the seed is from no earlier reading.
-	Epoch, Began, Ended time.Time
+	Epoch time.Time
+	Began time.Time
+	Ended time.Time
 	// Shifts holds each amount by which the run has moved its stored times back.
 	Shifts []time.Duration
 }
@@ -40,7 +42,8 @@ func (c Clock) shifts() []time.Duration {
 	for i := range c.Shifts {
 		var sum time.Duration
 		for _, by := range c.Shifts[i:] {
-			if sum += by; !slices.Contains(shifts, sum) {
+			sum += by
+			if !slices.Contains(shifts, sum) {
 				shifts = append(shifts, sum)
 			}
 		}
@@ -79,7 +82,9 @@ func parseTimestamp(text string) (m timestamp, ok bool) {
 	default:
 		seconds, _ := strconv.ParseInt(whole[:10], 10, 64)
 		nanoseconds, _ := strconv.ParseInt((whole[10:] + fraction + "000000000")[:9], 10, 64)
-		m.at, m.hasZone, m.form = time.Unix(seconds, nanoseconds).UTC(), true, []string{"s", "ms", "us", "ns"}[(len(whole)-10)/3]
+		m.at = time.Unix(seconds, nanoseconds).UTC()
+		m.hasZone = true
+		m.form = []string{"s", "ms", "us", "ns"}[(len(whole)-10)/3]
 	}
 	for i, rest := range []int{m.at.Nanosecond(), m.at.Second(), m.at.Minute(), m.at.Hour()} {
 		if rest != 0 {
@@ -91,7 +96,10 @@ func parseTimestamp(text string) (m timestamp, ok bool) {
 }
 
 // An interval holds the offsets that a moment may have from the clock.
-type interval struct{ lo, hi time.Duration }
+type interval struct {
+	lo time.Duration
+	hi time.Duration
+}
 
 // offsets returns those of m, if the clock was read between two times.
 func (m timestamp) offsets(from, to time.Time) interval {
@@ -166,7 +174,8 @@ func matchTimes(want, got []splitEntry) {
 		readings := slices.DeleteFunc(slices.Concat(s[0], s[1]), func(p *part) bool { return p.kind != clockTime })
 		slices.SortFunc(readings, func(p, q *part) int { return cmp.Compare(p.offsets.lo, q.offsets.lo) })
 		for len(readings) > 0 {
-			all, n := readings[0].offsets, 1
+			all := readings[0].offsets
+			n := 1
 			for ; n < len(readings) && all.overlaps(readings[n].offsets); n++ {
 				all.hi = max(all.hi, readings[n].offsets.hi)
 			}

@@ -21,7 +21,8 @@ func (rec Recorder) asVersion1(want, snap Snapshot) Snapshot {
 		}
 	})
 	var rows []splitEntry
-	for _, row := range rec.split(snap.Without(func(_, field string) bool { return strings.HasSuffix(field, encodingField) })) {
+	isEncoding := func(_, field string) bool { return strings.HasSuffix(field, encodingField) }
+	for _, row := range rec.split(snap.Without(isEncoding)) {
 		if row.Row[unexportedField] == "" && !strings.HasPrefix(row.Source, StatePrefix+"$") { // nor does it have these, or the buckets of NATS
 			rows = append(rows, row)
 		}
@@ -39,7 +40,8 @@ func (rec Recorder) asVersion1(want, snap Snapshot) Snapshot {
 			return anyUUID
 		case p.kind == fixedTime && p.isNumber && !p.hasZone && !p.offsets.overlaps(interval{-3 * day, 3 * day}): // it is likely to be a plain number
 			return ""
-		case p.kind == clockTime, p.kind == generated && p.isNumber, p.kind == fixedTime && !p.at.Add(zoneOf(p.at)).Before(time.Unix(firstSecond, 0)):
+		case p.kind == clockTime, p.kind == generated && p.isNumber,
+			p.kind == fixedTime && !p.at.Add(zoneOf(p.at)).Before(time.Unix(firstSecond, 0)):
 			return "<time>"
 		}
 		return p.placeholder
@@ -61,8 +63,10 @@ func wholePlaceholder(s sample, literal string, parts []part) string {
 	for _, p := range parts {
 		isID := p.kind == generated && p.isWhole && isUUID(p.text) // its home has not changed
 		for _, stored := range sortedKeys(s) {
-			isTime := stored == `"<time>"` && p.kind == generated && p.isWhole && tokenPattern.FindString(p.text) == p.text
-			if isTime || p.kind >= clockTime && !isID && strings.HasPrefix(stored, `"<new `) && strings.Index(stored, ">") == len(stored)-2 {
+			isTime := stored == `"<time>"` && p.kind == generated && p.isWhole &&
+				tokenPattern.FindString(p.text) == p.text
+			isWholePlaceholder := strings.HasPrefix(stored, `"<new `) && strings.Index(stored, ">") == len(stored)-2
+			if isTime || p.kind >= clockTime && !isID && isWholePlaceholder {
 				return stored
 			}
 		}
