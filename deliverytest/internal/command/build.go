@@ -1,4 +1,5 @@
-// Package command builds and runs the program under test, so that it cannot outlive the test.
+// Package command builds and runs the program of an end-to-end test. The program is built with
+// network isolation, and it is started in such a way that it cannot outlive the test.
 package command
 
 import (
@@ -18,48 +19,69 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/scratch"
 )
 
-// A Source says what to build.
+// A Source says which program to build, and how.
 type Source struct {
-	// Path is absolute, and names a file or the directory of a main package.
-	Path  string
+	// Path is the absolute path of the directory of a main package, or of a prebuilt binary.
+	Path string
+	// Flags holds extra flags for "go build", such as "-tags=integration".
 	Flags []string
-	// MayBeOpen allows code whose connections no hook sees.
+	// MayBeOpen allows a program whose connections the sandbox cannot isolate: a prebuilt binary,
+	// or a program with C code.
 	MayBeOpen bool
 }
 
-// A Binary is a program that can be started.
+// A Binary is an executable file of the program under test.
 type Binary struct {
+	// Path is the path of the executable file.
 	Path string
-	// Root is the directory of the module that it was built from, if that is known.
+	// Root is the root directory of the module from which the binary was built. It is empty for a
+	// prebuilt binary.
 	Root string
-	// IsSandboxed reports whether it has the hooks of package closed.
+	// IsSandboxed is true if the binary was built with the network isolation of package sandbox.
 	IsSandboxed bool
 }
 
-// A Builder builds each source once. Its zero value is ready for use.
+// A Builder builds programs into a temporary directory, and builds each [Source] only once. The
+// zero value is ready to use, and a Builder is safe for concurrent use.
 type Builder struct {
-	mu    sync.Mutex
-	dir   *scratch.Dir
+	// mu guards the fields below, and is held during a build.
+	mu sync.Mutex
+	// dir is the temporary directory that holds the binaries. It is nil before the first build.
+	dir *scratch.Dir
+	// built caches the binaries. Each key is a Source, formatted as a string.
 	built map[string]Binary
 }
 
-// A listedPackage is a package in the output of go list.
+// A listedPackage is one package in the output of "go list -json".
 type listedPackage struct {
+	// Package holds the fields that package sandbox needs, such as the directory and the files.
 	sandbox.Package
-	Name       string
-	Root       string
+	// Name is the name in the package clause, such as "main".
+	Name string
+	// Root is the Go root directory, if the package belongs to the standard library.
+	Root string
+	// EmbedFiles holds the names of the files that the package embeds.
 	EmbedFiles []string
-	Module     struct {
-		Dir     string
-		GoMod   string
-		Main    bool
+	// Module describes the module that contains the package.
+	Module struct {
+		// Dir is the module's root directory.
+		Dir string
+		// GoMod is the path of the module's go.mod file.
+		GoMod string
+		// Main is true for the main module, and for each module of a workspace.
+		Main bool
+		// Replace is not nil if a replace directive applies to the module.
 		Replace *struct{}
 	}
 }
 
+// setOpenHint is the advice in the error for a program whose connections the sandbox cannot
+// isolate.
 const setOpenHint = "To run it all the same, set Open in the Program"
 
-// Build returns the binary for s.
+// Build compiles the main package of s with network isolation, or returns the result of an earlier
+// call for the same s. If s names a prebuilt binary and s.MayBeOpen is true, Build returns that
+// binary.
 func (b *Builder) Build(s Source) (Binary, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -68,6 +90,7 @@ func (b *Builder) Build(s Source) (Binary, error) {
 		return binary, nil
 	}
 	touchModules(s.Path)
+	// Looking at the path makes the cache of go test depend on it.
 	os.Stat(AsInput(s.Path))
 	isOverlay := func(flag string) bool { return strings.HasPrefix(strings.TrimLeft(flag, "-"), "overlay") }
 	switch info, err := os.Stat(s.Path); {
@@ -109,7 +132,9 @@ func (b *Builder) Build(s Source) (Binary, error) {
 	return binary, nil
 }
 
-// list returns the packages of s, of which the last is its main package.
+// list runs "go list" and returns the main package of s with all of its dependencies. The main
+// package comes last. It is an error if a package has C code that may connect to hosts, unless
+// s.MayBeOpen is true.
 func list(s Source) (packages []listedPackage, err error) {
 	const fields = "ImportPath,Name,Dir,Root,Standard,Module,GoFiles,CgoFiles,SwigFiles,EmbedFiles"
 	out, err := run(goCommand("go", s, "list", "-deps", "-json="+fields))
@@ -129,12 +154,16 @@ func list(s Source) (packages []listedPackage, err error) {
 	return packages, nil
 }
 
-// compile builds s with the hooks. It may use the directory of the binary.
+// compile builds the main package of s with network isolation, and writes the executable to the
+// path binary. It puts its temporary files into the same directory. The slice packages holds the
+// program's packages.
 func compile(s Source, packages []listedPackage, binary string) (err error) {
 	dir := filepath.Dir(binary)
 	tool := "go"
-	env := []string{"GOTMPDIR=" + dir} // a build that is killed leaves its files there
-	// The go command allows no overlay for a toolchain that it has downloaded into the module cache. So that gets a second path.
+	// A build that is killed leaves its temporary files, so keep them where they will be removed.
+	env := []string{"GOTMPDIR=" + dir}
+	// The go command allows no overlay for files in the module cache, where it keeps the toolchains
+	// that it downloads. So use such a toolchain through a link outside the cache.
 	root := packages[slices.IndexFunc(packages, func(p listedPackage) bool { return p.Standard })].Root
 	newRoot := root
 	if strings.Contains(filepath.ToSlash(root), "/golang.org/toolchain@") {
@@ -165,13 +194,15 @@ func compile(s Source, packages []listedPackage, binary string) (err error) {
 	return err
 }
 
-// goCommand returns one for the package of s. Its flags override those of s.
+// goCommand returns a command that runs "go verb" for the package of s, where tool is the go
+// executable. The given flags come after s.Flags, and so override them.
 func goCommand(tool string, s Source, verb string, flags ...string) *exec.Cmd {
 	cmd := exec.Command(tool, slices.Concat([]string{verb, "-buildvcs=false"}, s.Flags, flags, []string{"."})...)
 	cmd.Dir = s.Path
 	return cmd
 }
 
+// run runs a go command and returns its standard output. An error includes its standard error.
 func run(cmd *exec.Cmd) ([]byte, error) {
 	var stderr strings.Builder
 	cmd.Stderr = &stderr
@@ -182,7 +213,8 @@ func run(cmd *exec.Cmd) ([]byte, error) {
 	return out, nil
 }
 
-// linkDirectory gives a directory a second path. On Windows, only a junction needs no privilege.
+// linkDirectory creates link as a second path to the directory dir. On Windows it creates a
+// junction, because a symbolic link needs a privilege there.
 func linkDirectory(dir, link string) error {
 	if runtime.GOOS != "windows" {
 		return os.Symlink(dir, link)
@@ -193,7 +225,8 @@ func linkDirectory(dir, link string) error {
 	return nil
 }
 
-// Close removes what b has built, and what killed tests have left.
+// Close removes the binaries that b has built, and any temporary directories that killed tests have
+// left behind.
 func (b *Builder) Close() error {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -22,6 +22,7 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/sandbox"
 )
 
+// must returns v, and panics if err is not nil.
 func must[T any](v T, err error) T {
 	if err != nil {
 		panic(err)
@@ -29,19 +30,29 @@ func must[T any](v T, err error) T {
 	return v
 }
 
+// escape is the directory of a program that tries every way of package net to make a connection.
 var escape = must(filepath.Abs("testdata/escape"))
 
-// A witness has a listener of each kind, and records what reaches them. It is a [sandbox.Owner] too.
+// A witness runs TCP, UDP and Unix listeners, and records what a sandboxed program sends to them.
+// It is also the program's [sandbox.Owner], and records the connections that the sandbox refuses.
 type witness struct {
+	// addresses holds the addresses of the tcp, udp, unix and unixgram listeners, and then the
+	// address of a TLS server whose certificate the program must not trust.
 	addresses []string
-	port      int
-	secure    string
+	// port is the TCP port to which the sandbox moves the program's own listener.
+	port int
+	// secure is the address of a TLS server that has the test's certificate.
+	secure string
 
-	mu      sync.Mutex
-	seen    []string
+	// mu guards the fields below.
+	mu sync.Mutex
+	// seen holds the texts that the listeners have received.
+	seen []string
+	// refused holds the network, such as "tcp", of each connection that the sandbox has refused.
 	refused []string
 }
 
+// add appends text to list, which is w.seen or w.refused, while it holds w.mu.
 func (w *witness) add(list *[]string, text string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -51,6 +62,7 @@ func (w *witness) add(list *[]string, text string) {
 func (w *witness) Listen(int) int                                { return w.port }
 func (w *witness) Refused(a sandbox.Address, _ sandbox.Decision) { w.add(&w.refused, a.Network) }
 
+// accept calls serve for each connection to l until the test ends, and returns the address of l.
 func accept(t *testing.T, l net.Listener, serve func(net.Conn)) string {
 	t.Cleanup(func() { l.Close() })
 	go func() {
@@ -62,9 +74,10 @@ func accept(t *testing.T, l net.Listener, serve func(net.Conn)) string {
 	return l.Addr().String()
 }
 
+// newWitness starts the listeners of a witness. They are closed when the test ends.
 func newWitness(t *testing.T) *witness {
 	w := new(witness)
-	dir := must(os.MkdirTemp("/tmp", "")) // the path of a socket is short
+	dir := must(os.MkdirTemp("/tmp", "")) // The path of a Unix socket must be short.
 	t.Cleanup(func() { os.RemoveAll(dir) })
 	stream := func(network, address string) string {
 		return accept(t, must(net.Listen(network, address)), func(conn net.Conn) { w.add(&w.seen, string(must(io.ReadAll(conn)))) })
@@ -98,7 +111,10 @@ func newWitness(t *testing.T) *witness {
 	return w
 }
 
-// check runs the program with the given settings, and then sends "end" to each listener, which so has had all that came before.
+// check runs binary in a sandbox with the given settings. It checks that the listeners receive the
+// words in seen, and that the sandbox refuses connections on the networks in refused. After the
+// program exits, check sends "end" to each listener, whose arrival shows that all earlier data has
+// arrived.
 func (w *witness) check(t *testing.T, binary Binary, settings []string, seen, refused string) {
 	own := map[string]string{"localhost:80": Address(w.port), "pay.test:443": w.secure}
 	policy := &sandbox.Policy{
@@ -137,7 +153,9 @@ func (w *witness) check(t *testing.T, binary Binary, settings []string, seen, re
 	}
 }
 
-// TestSandbox uses the present Go, and those in DELIVERYLINT_TOOLCHAINS. The go command downloads any that is not in PATH.
+// TestSandbox checks that a sandboxed program can connect to the test's listeners only if their
+// addresses are in its settings. It builds the program with the local Go toolchain, and with each
+// toolchain in DELIVERYLINT_TOOLCHAINS. The go command downloads any toolchain that is not in PATH.
 func TestSandbox(t *testing.T) {
 	for _, toolchain := range strings.Fields("local " + os.Getenv("DELIVERYLINT_TOOLCHAINS")) {
 		t.Run(toolchain, func(t *testing.T) {
@@ -190,7 +208,8 @@ func TestMayBeOpen(t *testing.T) {
 	}
 }
 
-// BenchmarkBuild compares a warm build with a plain one. DELIVERYLINT_PROGRAM may name another main package.
+// BenchmarkBuild compares the time of a sandboxed build with the time of a plain "go build", both
+// with a warm cache. DELIVERYLINT_PROGRAM may name another main package to build.
 func BenchmarkBuild(b *testing.B) {
 	path := escape
 	if other := os.Getenv("DELIVERYLINT_PROGRAM"); other != "" {

@@ -9,14 +9,19 @@ import (
 	"time"
 )
 
-// A Command is a running program, with the processes that it has started.
+// A Command is a running program, together with the child processes that it has started.
 type Command struct {
+	// process is the program's main process.
 	process *os.Process
-	group   *group
-	done    chan struct{}
+	// group contains the main process and its children, so that all of them can be killed together.
+	group *group
+	// done is closed when the program has exited and all callbacks of Start have returned.
+	done chan struct{}
 }
 
-// Start starts cmd. It passes each line of the output to print, and then the result to exited.
+// Start starts cmd in a process group that is killed when the test binary exits. It calls print for
+// each line of the program's standard output and standard error, and cuts off very long lines. When
+// the program has exited and its output has been read, Start's goroutine calls exited.
 func Start(cmd *exec.Cmd, print func(line string), exited func(*os.ProcessState)) (*Command, error) {
 	touchModules(cmd.Dir)
 	from, to, err := os.Pipe()
@@ -49,9 +54,11 @@ func Start(cmd *exec.Cmd, print func(line string), exited func(*os.ProcessState)
 	}()
 	go func() {
 		defer close(c.done)
-		cmd.Wait() // the state tells how it has ended
+		cmd.Wait() // cmd.ProcessState says how the program exited.
 		g.close()
-		timer := time.AfterFunc(5*time.Second, func() { from.Close() }) // a process that has left the group may keep the pipe
+		// A child that has left the process group may keep the pipe open, so do not wait for it
+		// forever.
+		timer := time.AfterFunc(5*time.Second, func() { from.Close() })
 		<-printed
 		timer.Stop()
 		from.Close()
@@ -60,14 +67,17 @@ func Start(cmd *exec.Cmd, print func(line string), exited func(*os.ProcessState)
 	return c, nil
 }
 
-// Kill ends c without warning. It does not wait.
+// Kill kills the program and its child processes at once, as a crash would. It does not wait for
+// them to exit.
 func (c *Command) Kill() { c.group.kill() }
 
-// CanSignal reports whether a command can be told to stop.
+// CanSignal is true if [Command.Terminate] works on this operating system. Windows has no SIGTERM.
 const CanSignal = runtime.GOOS != "windows"
 
-// Terminate tells c to stop, as a deployment does. It does not wait.
+// Terminate sends SIGTERM to the program's main process, as a deployment does to stop it
+// gracefully. It does not wait for the program to exit.
 func (c *Command) Terminate() { c.process.Signal(syscall.SIGTERM) }
 
-// Wait returns when c has ended.
+// Wait blocks until the program has exited and the callbacks that were passed to [Start] have
+// returned.
 func (c *Command) Wait() { <-c.done }

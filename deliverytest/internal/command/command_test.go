@@ -13,9 +13,12 @@ import (
 	"time"
 )
 
-// The test binary plays other programs, according to this variable.
+// roleVariable names the environment variable that makes the test binary act as a helper program
+// instead of running tests. TestMain lists the roles.
 const roleVariable = "COMMAND_ROLE"
 
+// helperCommand returns a command that runs the test binary as the helper program with the given
+// role. The helper may connect to address to show that it is alive.
 func helperCommand(role, address string) *exec.Cmd {
 	self, _ := os.Executable()
 	cmd := exec.Command(self, address)
@@ -38,7 +41,7 @@ func TestMain(m *testing.M) {
 	case "program":
 		helperCommand("child", os.Args[1]).Start()
 		fallthrough
-	case "child": // the connection ends with the process
+	case "child": // The connection closes when the process exits, which the test observes.
 		conn, _ := net.Dial("tcp", os.Args[1])
 		defer conn.Close()
 		fmt.Fprintln(conn, "alive")
@@ -61,7 +64,9 @@ func TestOutput(t *testing.T) {
 	}
 }
 
-// checkAllExit waits for a program and its child, calls end, and checks that both end.
+// checkAllExit checks that a program and its child process both exit. It calls start to launch the
+// program, waits until both processes have connected to address, calls the function end that start
+// has returned, and then waits for both connections to close.
 func checkAllExit(t *testing.T, start func(address string) (end func(), err error)) {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {

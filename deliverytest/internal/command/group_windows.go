@@ -8,9 +8,11 @@ import (
 	"unsafe"
 )
 
-// A group is a job object, which kills its processes when its handle is closed.
-// So the group ends with the test, even if that is killed.
+// A group is a Windows job object that holds a program and its child processes. Windows kills them
+// when the job's handle is closed. So the program ends with the test binary, even if the test
+// binary is killed.
 type group struct {
+	// kill closes the job's handle, which kills all of its processes. It may be called repeatedly.
 	kill func()
 }
 
@@ -21,6 +23,7 @@ var (
 	assignProcessToJob = kernel32.NewProc("AssignProcessToJobObject")
 )
 
+// startGroup creates a job object, starts cmd, and adds the new process to the job.
 func startGroup(cmd *exec.Cmd) (*group, error) {
 	const (
 		extendedLimits = 9
@@ -32,7 +35,8 @@ func startGroup(cmd *exec.Cmd) (*group, error) {
 		return nil, fmt.Errorf("creating a job object: %w", err)
 	}
 	g := &group{sync.OnceFunc(func() { syscall.CloseHandle(syscall.Handle(job)) })}
-	// This is JOBOBJECT_EXTENDED_LIMIT_INFORMATION, which has 144 bytes on 64-bit systems and 112 on others.
+	// limits has the layout of JOBOBJECT_EXTENDED_LIMIT_INFORMATION, which takes 144 bytes on
+	// 64-bit systems and 112 bytes on 32-bit systems.
 	limits := struct {
 		times [2]int64
 		flags uint32
@@ -60,4 +64,5 @@ func startGroup(cmd *exec.Cmd) (*group, error) {
 	return nil, fmt.Errorf("adding the program to a job object: %w", err)
 }
 
+// close kills every process in the job, and releases the job object.
 func (g *group) close() { g.kill() }

@@ -10,13 +10,15 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/words"
 )
 
-// This file tells the cache of go test what a program depends on. That cache knows only the files
-// which the test itself has imported or looked at, and would otherwise repeat a pass after a change.
+// This file tells the cache of go test which files the program under test depends on. The cache
+// knows only the packages that the test imports and the files that the test looks at. Without help,
+// it would repeat an earlier pass after the program has changed.
 
-// testModule is found before a test can change the directory.
+// testModule is the root directory of the module that contains the test. It is computed at startup,
+// before a test can change the working directory.
 var testModule = moduleOf(".")
 
-// moduleOf returns the root of the module that holds a file or directory, or "".
+// moduleOf returns the root directory of the Go module that contains path, or "" if there is none.
 func moduleOf(path string) string {
 	dir, err := filepath.Abs(path)
 	for ; err == nil && dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
@@ -27,7 +29,9 @@ func moduleOf(path string) string {
 	return ""
 }
 
-// AsInput returns a name for an absolute path that starts in the module of the test, since the cache ignores all others.
+// AsInput returns another spelling of an absolute path that starts with the root of the test's
+// module, such as "/src/tests/../service/main.go". The cache of go test notices that a test has
+// looked at a file only if the file's path starts that way.
 func AsInput(path string) string {
 	root, rootErr := filepath.EvalSymlinks(testModule)
 	rel, err := filepath.Rel(root, path)
@@ -37,10 +41,12 @@ func AsInput(path string) string {
 	return testModule + string(filepath.Separator) + rel
 }
 
-// touchedModules holds the roots of the modules that have been looked at.
+// touchedModules holds, as keys, the root directories of the modules whose files have already been
+// registered with the cache of go test.
 var touchedModules sync.Map
 
-// touchModules looks at all files in the module of the test, and in the one that holds path.
+// touchModules makes the cache of go test depend on all files in the test's module, and on all
+// files in the module that contains path. It walks each module only once.
 func touchModules(path string) {
 	for _, root := range []string{testModule, moduleOf(path)} {
 		if _, isKnown := touchedModules.LoadOrStore(root, true); !isKnown && root != "" {
@@ -49,7 +55,9 @@ func touchModules(path string) {
 	}
 }
 
-// touchTree only lists each directory, since the cache then checks the size and time of each entry.
+// touchTree makes the cache of go test depend on the files below dir, apart from nested modules.
+// The flag isRoot says that dir is the root of the module being walked. Listing each directory is
+// enough, because the cache then checks the size and modification time of each entry.
 func touchTree(dir string, isRoot bool) {
 	entries, _ := os.ReadDir(AsInput(dir))
 	if !isRoot && slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return e.Name() == "go.mod" }) {
@@ -59,7 +67,8 @@ func touchTree(dir string, isRoot bool) {
 		switch path := filepath.Join(dir, e.Name()); {
 		case e.Type()&fs.ModeSymlink != 0:
 			if info, err := os.Stat(AsInput(path)); err == nil && info.IsDir() {
-				os.ReadDir(AsInput(path)) // it may lead back, so what is below is left out
+				// The link may form a cycle, so list the directory but do not descend into it.
+				os.ReadDir(AsInput(path))
 			}
 		case e.IsDir() && !words.NonInputDir.MatchString(e.Name()):
 			touchTree(path, false)
@@ -67,7 +76,8 @@ func touchTree(dir string, isRoot bool) {
 	}
 }
 
-// touchSources looks at the sources of a program, which may be in further modules.
+// touchSources makes the cache of go test depend on the source files of a program's packages that
+// are in the main module, a workspace module or a replaced module. Other modules cannot change.
 func touchSources(packages []listedPackage) {
 	for _, p := range packages {
 		if !p.Module.Main && p.Module.Replace == nil {

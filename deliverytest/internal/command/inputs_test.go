@@ -9,6 +9,7 @@ import (
 	"testing"
 )
 
+// cachedTest is the source of a test that uses the prebuilt binary named by the variable BINARY.
 const cachedTest = `package tests
 
 import (
@@ -25,7 +26,8 @@ func Test(t *testing.T) {
 }
 `
 
-// TestCache changes files that a prebuilt program in another module may read.
+// TestCache checks that go test does not reuse a cached pass after a change to a prebuilt program
+// in another module, or to a file that the program may read.
 func TestCache(t *testing.T) {
 	if testing.Short() {
 		t.Skip("it runs go test")

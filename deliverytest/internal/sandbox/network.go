@@ -12,48 +12,66 @@ import (
 	"time"
 )
 
-// This file answers the hook in one command.
+// This file is the test's side of the protocol with the hooks in a sandboxed program.
 //
-// Each question has a connection of its own, and is a line such as
+// The program opens one connection for each request, and sends a line such as
 //
 //	dial tcp "198.18.0.1:443"
 //
-// The answer is "same", another address, or nothing for a refusal. Each name resolves to an address of its own, by
-// which the test knows it again. A dial by UDP sends nothing and hardly ever fails, so it is led to a socket of the
-// test, and only a datagram there counts.
+// The response is "same" to allow the address, another address to use instead, or nothing to
+// refuse. Each host name resolves to a fake IP address of its own, from which the test recovers the
+// name when the program dials it. A UDP dial sends nothing and hardly ever fails, so a forbidden
+// UDP address is redirected to a socket of the test, and is reported only when a datagram arrives
+// there.
 
+// same is the response that lets a sandboxed program use the address that it has asked about.
 const same = "same"
 
-// nameRange is the range for the addresses of names. It is not routed, and guards do not take it for a private one.
+// nameRange is the range of the fake IP addresses to which host names resolve in a sandboxed
+// program. The range is not routed on the internet, and code that rejects private addresses accepts
+// it.
 var nameRange = netip.MustParsePrefix("198.18.0.0/15")
 
-// An Owner is the process that a command belongs to.
+// An Owner is the part of the test that is responsible for a sandboxed program. A [Network] asks it
+// for ports, and tells it about refused connections.
 type Owner interface {
-	// Listen returns the port that stands for one on which the command listens.
+	// Listen returns the local TCP port on which the program really listens when it asks to listen
+	// on port.
 	Listen(port int) int
-	// Refused is told of each connection with the decision [Refuse] or [Silence].
+	// Refused is called for each connection that the sandbox refuses with the decision [Refuse] or
+	// [Silence].
 	Refused(Address, Decision)
 }
 
-// A Network is that of one command.
+// A Network is the server inside the test that one sandboxed program asks before each dial, listen
+// or name lookup. It allows, redirects or refuses each address according to a [Policy].
 type Network struct {
-	policy   *Policy
-	owner    Owner
+	// policy decides what happens to each connection that the program tries to make.
+	policy *Policy
+	// owner chooses the ports on which the program listens, and is told of refused connections.
+	owner Owner
+	// listener accepts the connections on which the program sends its requests.
 	listener net.Listener
-	serving  sync.WaitGroup
+	// serving counts the running goroutines, so that Close can wait for them.
+	serving sync.WaitGroup
 
+	// mu guards the fields below.
 	mu sync.Mutex
-	// hosts holds the name for each address, and latest is the last of those.
-	hosts  map[netip.Addr]string
-	ips    map[string]netip.Addr
+	// hosts maps each fake IP address that a lookup has returned to its host name.
+	hosts map[netip.Addr]string
+	// ips maps each host name that the program has looked up to its fake IP address.
+	ips map[string]netip.Addr
+	// latest is the fake IP address that was assigned last. The next host name gets the next
+	// address.
 	latest netip.Addr
-	// sinks holds the socket for each address that may get no datagram. It is nil after Close.
+	// sinks maps each forbidden UDP address to the local socket that receives the program's
+	// datagrams instead. It is nil after Close.
 	sinks map[Address]net.PacketConn
-	// sockets holds the Unix sockets on which the command listens.
+	// sockets holds the Unix sockets on which the program listens. The program may connect to them.
 	sockets []Address
 }
 
-// NewNetwork returns one that must be closed.
+// NewNetwork starts a Network that listens on a loopback port. The caller must close it.
 func NewNetwork(policy *Policy, owner Owner) (*Network, error) {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -76,6 +94,7 @@ func NewNetwork(policy *Policy, owner Owner) (*Network, error) {
 	return n, nil
 }
 
+// spawn runs f in a new goroutine, for which Close will wait.
 func (n *Network) spawn(f func()) {
 	n.serving.Add(1)
 	go func() {
@@ -84,7 +103,8 @@ func (n *Network) spawn(f func()) {
 	}()
 }
 
-// Env returns the variables that the hooks read, given the checksum of the certificate that they are to trust.
+// Env returns the environment variables that a sandboxed program needs. They hold the address of n,
+// and the SHA-256 checksum of the test's TLS certificate, which the program will trust.
 func (n *Network) Env(certificate [32]byte) []string {
 	return []string{
 		"DELIVERYTEST_NETWORK=" + n.listener.Addr().String(),
@@ -92,7 +112,8 @@ func (n *Network) Env(certificate [32]byte) []string {
 	}
 }
 
-// Close refuses all that the command asks for from now on.
+// Close stops n and waits for its goroutines. Afterwards, every dial, listen and name lookup of the
+// program fails.
 func (n *Network) Close() {
 	n.listener.Close()
 	n.mu.Lock()
@@ -104,9 +125,12 @@ func (n *Network) Close() {
 	n.serving.Wait()
 }
 
+// serve reads one request of the program from conn, writes the response, and closes conn. A
+// malformed request gets no response, which the program treats as a refusal.
 func (n *Network) serve(conn net.Conn) {
 	defer conn.Close()
-	conn.SetReadDeadline(time.Now().Add(time.Minute)) // Close waits for it
+	// Close waits for this goroutine, so a silent client must not block it forever.
+	conn.SetReadDeadline(time.Now().Add(time.Minute))
 	var verb, network, text string
 	line, _ := bufio.NewReader(conn).ReadString('\n')
 	if _, err := fmt.Sscanf(line, "%s %s %q", &verb, &network, &text); err != nil {
@@ -122,6 +146,8 @@ func (n *Network) serve(conn net.Conn) {
 	}
 }
 
+// lookup returns the IP address to which a host name resolves in the program: 127.0.0.1 for
+// localhost, and otherwise a fake address that belongs to that name alone.
 func (n *Network) lookup(host string) string {
 	if host == localhost {
 		return "127.0.0.1"
@@ -136,7 +162,8 @@ func (n *Network) lookup(host string) string {
 	return n.ips[host].String()
 }
 
-// address returns what the program has meant by an address of its package net.
+// address converts a network and an address, as package net formats them in the program, to an
+// Address. It replaces a fake IP address by the host name that the program had looked up.
 func (n *Network) address(network, text string) Address {
 	if strings.HasPrefix(network, "unix") {
 		return Address{Network: "unix", Host: text}
@@ -155,11 +182,13 @@ func (n *Network) address(network, text string) Address {
 	return a
 }
 
+// listen returns the response to the program's request to listen on a. A TCP or UDP listener is
+// moved to the loopback interface, a Unix socket is allowed as it is, and a raw socket is refused.
 func (n *Network) listen(a Address) string {
 	switch a.Network {
 	case "tcp":
 		return fmt.Sprint("127.0.0.1:", n.owner.Listen(a.Port))
-	case "udp": // nothing is sent to it, apart from answers
+	case "udp": // Any port will do, since only replies are sent to this socket.
 		return "127.0.0.1:0"
 	case "unix":
 		n.mu.Lock()
@@ -171,6 +200,8 @@ func (n *Network) listen(a Address) string {
 	return ""
 }
 
+// dial returns the response to the program's request to connect to a: "same" to allow the
+// connection, another address to redirect it, or "" to refuse it.
 func (n *Network) dial(a Address) string {
 	n.mu.Lock()
 	isOwn := slices.Contains(n.sockets, a)
@@ -188,7 +219,9 @@ func (n *Network) dial(a Address) string {
 	return ""
 }
 
-// sink returns the address of a socket that takes the datagrams for a.
+// sink returns the address of a local UDP socket that receives the datagrams which the program
+// sends to the forbidden address a. The first datagram is reported to the owner, unless decision is
+// [Down]. The result is "" if n is closed or the socket cannot be opened.
 func (n *Network) sink(a Address, decision Decision) string {
 	n.mu.Lock()
 	defer n.mu.Unlock()

@@ -1,7 +1,9 @@
-// Package sandbox lets a program reach only what its test provides.
+// Package sandbox isolates a program under test from the network, so that the program can connect
+// only to servers that its test provides.
 //
-// An overlay replaces a few functions of the standard library as the program is built.
-// Each of them asks the [Network] of the test, which has the whole policy.
+// The program is built with an overlay (see "go help build") that replaces a few functions of the
+// standard library by hooks. Before each dial, listen or name lookup, a hook asks the test's
+// [Network], which holds the whole policy.
 package sandbox
 
 import (
@@ -17,20 +19,30 @@ import (
 	"strings"
 )
 
+// hooks holds the source code that is added to the packages net and crypto/x509 of a program.
+//
 //go:embed hook
 var hooks embed.FS
 
-// A Package is the part of the output of go list that the overlay needs.
+// A Package holds the fields of the output of "go list -json" that are needed to build a program
+// with network isolation.
 type Package struct {
+	// ImportPath is the package's import path, such as "crypto/x509".
 	ImportPath string
-	Dir        string
-	GoFiles    []string
-	CgoFiles   []string
-	SwigFiles  []string
-	Standard   bool
+	// Dir is the directory that contains the package's source files.
+	Dir string
+	// GoFiles holds the names of the package's Go files that do not use cgo.
+	GoFiles []string
+	// CgoFiles holds the names of the package's Go files that import "C".
+	CgoFiles []string
+	// SwigFiles holds the names of the package's SWIG files.
+	SwigFiles []string
+	// Standard is true if the package belongs to the standard library.
+	Standard bool
 }
 
-// Overlay writes the file for the flag -overlay into dir, and returns its name. packages are those of a program.
+// Overlay writes patched source files of net and crypto/x509 into dir, and returns the name of a
+// file to pass to "go build -overlay". The slice packages lists the packages that the program uses.
 func Overlay(dir string, packages []Package) (string, error) {
 	files := map[string][]byte{}
 	for _, p := range packages {
@@ -53,11 +65,14 @@ func Overlay(dir string, packages []Package) (string, error) {
 	return name, os.WriteFile(name, text, 0o600)
 }
 
-// declaration matches the start of a function or method in a file that gofmt has formatted.
+// declaration matches the start of a function or method declaration in a file that gofmt has
+// formatted. Its groups are the receiver's type, if any, and the function's name.
 var declaration = regexp.MustCompile(`(?m)^func (?:\((?:\w+ )?\*?(\w+)\) )?(\w+)\(`)
 
-// patch adds the hook of p to files, and each file that has a function which the hook declares too.
-// That gets the prefix open_, so no line moves, and the compiler checks that the signatures still fit.
+// patch adds the patched source of the standard package p to files, which maps paths to contents.
+// It adds the hook file, and each file of p that declares a function which the hook replaces. The
+// original function gets the prefix "open_". That moves no line, and the hook's call of the
+// original lets the compiler check that the signature still fits.
 func (p Package) patch(files map[string][]byte) error {
 	hook, err := hooks.ReadFile("hook/" + path.Base(p.ImportPath) + ".go.txt")
 	if err != nil {
@@ -77,7 +92,8 @@ func (p Package) patch(files map[string][]byte) error {
 			return err
 		}
 		mayHave := func(method string) bool { return bytes.Contains(text, []byte(" "+path.Ext(method)[1:]+"(")) }
-		if !slices.ContainsFunc(missing, mayHave) { // the pattern takes far longer
+		if !slices.ContainsFunc(missing, mayHave) {
+			// Skip the file early: a substring search is far faster than the regular expression.
 			continue
 		}
 		matches := declaration.FindAllSubmatchIndex(text, -1)
@@ -96,13 +112,16 @@ func (p Package) patch(files map[string][]byte) error {
 	return nil
 }
 
-// Unsupported starts the error for a standard library that the hooks do not fit.
+// Unsupported is the start of the error message for a Go version whose standard library the sandbox
+// cannot patch.
 const Unsupported = "this release of deliverytest cannot close a program that this version of Go builds. Update the library, or pass a binary and set Open"
 
-// offlineCgo matches packages whose C code makes no connection. The first two have it only on some systems.
+// offlineCgo matches the import paths of packages whose C code is known to make no network
+// connection. The Prometheus client and gopsutil have C code only on some systems.
 var offlineCgo = regexp.MustCompile(`^github\.com/(?:prometheus/client_golang|shirou/gopsutil|mattn/go-sqlite3|DataDog/zstd)(?:/|$)`)
 
-// HasForeignCode reports whether p may make connections that the hooks do not see.
+// HasForeignCode reports whether p contains C or SWIG code that may open network connections. Such
+// code does not use package net, so the sandbox cannot isolate it.
 func (p Package) HasForeignCode() bool {
 	return !p.Standard && len(p.CgoFiles)+len(p.SwigFiles) > 0 && !offlineCgo.MatchString(p.ImportPath)
 }

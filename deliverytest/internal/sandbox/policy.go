@@ -14,18 +14,23 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/words"
 )
 
-// This file decides where an address leads.
+// This file decides whether a program's connection is allowed, redirected or refused.
 
-// An Address is one that a program uses. Host is "localhost" for each address of the
-// machine's loopback interface, and the path of a Unix socket, which has no Port.
+// An Address is a network address to which a program connects, or on which it listens.
 type Address struct {
+	// Network is "tcp", "udp", "unix", or "ip" for a raw socket. [Parse] leaves it empty.
 	Network string
-	Host    string
-	Port    int
+	// Host is a host name, an IP address, or the path of a Unix socket. Every loopback address is
+	// represented as "localhost".
+	Host string
+	// Port is the TCP or UDP port. It is 0 for a Unix socket, and if no port was given.
+	Port int
 }
 
+// localhost is the Host of every Address on the loopback interface.
 const localhost = "localhost"
 
+// String returns "host:port", or only the host or the socket's path if a has no port.
 func (a Address) String() string {
 	if a.Port == 0 {
 		return a.Host
@@ -33,15 +38,16 @@ func (a Address) String() string {
 	return net.JoinHostPort(a.Host, strconv.Itoa(a.Port))
 }
 
-// IsLocal reports whether a is a TCP port on the loopback interface.
+// IsLocal reports whether a is a TCP address on the loopback interface.
 func (a Address) IsLocal() bool { return a.Network == "tcp" && a.Host == localhost }
 
-// IsPath reports whether a is that of a Unix socket.
+// IsPath reports whether the Host of a is the absolute path or the abstract name of a Unix socket.
 func (a Address) IsPath() bool {
 	return strings.HasPrefix(a.Host, "/") || strings.HasPrefix(a.Host, "@")
 }
 
-// Parse reads HOST, HOST:PORT, a URL with one of these, or the path of a socket. The result has no Network.
+// Parse parses an address of the form HOST or HOST:PORT, a URL that contains such an address, or
+// the path of a Unix socket. The Network of the result is empty.
 func Parse(text string) (a Address, err error) {
 	if path := (Address{Host: text}); path.IsPath() {
 		return path, nil
@@ -53,13 +59,16 @@ func Parse(text string) (a Address, err error) {
 	if err == nil && u.Port() != "" {
 		a.Port, err = net.LookupPort("tcp", u.Port())
 	}
-	if err != nil || u.Host == "" { // its error may quote a password
+	if err != nil || u.Host == "" {
+		// Do not return the error of url.Parse, which may quote a password.
 		return a, errors.New("does not have the form HOST or HOST:PORT")
 	}
 	a.Host = normalizeHost(u.Hostname())
 	return a, nil
 }
 
+// normalizeHost returns the canonical form of a host name or IP address: lower case and without a
+// final dot. An empty name, a loopback address and an unspecified address all become "localhost".
 func normalizeHost(name string) string {
 	name = strings.ToLower(strings.TrimSuffix(name, "."))
 	ip, err := netip.ParseAddr(name)
@@ -73,35 +82,52 @@ func normalizeHost(name string) string {
 	return name
 }
 
-// A Route leads from an address, or from each port of a host, to another. That is empty if it is down.
+// A Route redirects the connections that a program makes to a certain address.
 type Route struct {
+	// From is the address that the program dials. If its Port is 0, the route covers every port of
+	// the host.
 	From Address
-	To   string
+	// To is the address to connect to instead. If it is empty, the connection is refused, as if the
+	// server were down.
+	To string
 }
 
-// A Policy holds what a test provides for one command.
+// A Policy describes the servers that a test provides to one program. It decides what happens to
+// each connection that the program tries to make.
 type Policy struct {
+	// Routes holds the redirections that the test has declared.
 	Routes []Route
-	// Settings holds the environment and the arguments.
+	// Settings holds the program's environment variables and arguments. The program may connect to
+	// a local address that the test has passed in one of them.
 	Settings []string
-	// Own returns the address of the handler, the proxy or the command that a stands for, and Usual
-	// that of the run's server which usually has its port. Both return "" if there is none.
-	Own   func(a Address) string
+	// Own returns the real address of the stubbed HTTP API, proxy or program of the test that the
+	// TCP address a stands for, or "" if there is none.
+	Own func(a Address) string
+	// Usual returns the address of the test's server whose default port is the port of a, such as
+	// the test's PostgreSQL for port 5432, or "" if there is none.
 	Usual func(a Address) string
 }
 
-// A Decision says what becomes of a connection.
+// A Decision says what the sandbox does with a connection that a program tries to make.
 type Decision int
 
 const (
-	Refuse   Decision = iota // and fail the test
-	Down                     // refuse it, as the test has asked
-	Silence                  // refuse it, since it is for telemetry
-	Keep                     // it goes where the program has said
-	Redirect                 // it goes to another address
+	// Refuse refuses the connection and fails the test, because the test does not provide the
+	// address.
+	Refuse Decision = iota
+	// Down refuses the connection because the test has asked to simulate a server that is down.
+	Down
+	// Silence refuses the connection without failing the test, because it seems to be for
+	// telemetry.
+	Silence
+	// Keep lets the program connect to the address that it has asked for.
+	Keep
+	// Redirect connects the program to another address than it has asked for.
+	Redirect
 )
 
-// Decide returns what becomes of a connection to a, and for [Redirect] its new address.
+// Decide returns what happens to a connection to a. For [Redirect], it also returns the address to
+// connect to instead.
 func (p *Policy) Decide(a Address) (Decision, string) {
 	own := ""
 	if a.Network == "tcp" {
@@ -134,9 +160,12 @@ func (p *Policy) Decide(a Address) (Decision, string) {
 	return Refuse, ""
 }
 
+// loopbackAddress matches a loopback address with a port in an environment variable or an argument,
+// such as "localhost:8080" or "ADDR=:8080". Its group is the port.
 var loopbackAddress = regexp.MustCompile(`(?i)(?:(?:^|[^\w.-])(?:localhost|127(?:\.\d+){3}|0\.0\.0\.0|\[::1?\])|(?:^|=)):(\d+)\b`)
 
-// settingsHaveAddress reports whether the settings have a, which must be on this machine.
+// settingsHaveAddress reports whether a is a loopback address or a Unix socket that is spelled out
+// in the program's environment or arguments, as in "URL=http://localhost:8080".
 func (p *Policy) settingsHaveAddress(a Address) bool {
 	if a.Network != "unix" {
 		return a.Host == localhost && slices.ContainsFunc(p.Settings, func(s string) bool {
@@ -150,18 +179,21 @@ func (p *Policy) settingsHaveAddress(a Address) bool {
 	return slices.ContainsFunc(p.Settings, path.MatchString)
 }
 
-// settingsHavePort reports whether a setting that is named like a port has that of a, which must be on this machine.
+// settingsHavePort reports whether a is a loopback address whose port is the value of an
+// environment variable or flag that is named like a port, as in "SMTP_PORT=2525".
 func (p *Policy) settingsHavePort(a Address) bool {
 	return a.Host == localhost && hasPort(words.PortSetting, strings.Join(p.Settings, " "), a.Port)
 }
 
+// hasPort reports whether text has a match of pattern whose first group is the given port.
 func hasPort(pattern *regexp.Regexp, text string, port int) bool {
 	return slices.ContainsFunc(pattern.FindAllStringSubmatch(text, -1), func(m []string) bool {
 		return m[1] == strconv.Itoa(port)
 	})
 }
 
-// usualServers says for each usual port how a test provides its server.
+// usualServers maps the default port of each supported server to the advice on how a test provides
+// that server.
 var usualServers = map[int]string{
 	9092: "call kafkatest.Addr(p) in Start",
 	5672: "call rabbitmqtest.URL(p) in Start",
@@ -170,7 +202,8 @@ var usualServers = map[int]string{
 	3306: "add this to the Service: Database: mysqltest.Database",
 }
 
-// Refusal returns the text of the failure for a, with the lines that would provide it.
+// Refusal returns the message with which a test fails when its program tries to connect to a, an
+// address that the test does not provide. The message includes the code that would provide it.
 func Refusal(a Address) string {
 	by := map[string]string{"tcp": "TCP", "udp": "UDP", "unix": "a Unix socket", "ip": "a raw socket"}[a.Network]
 	lines := []string{fmt.Sprintf("the program tries to reach %s by %s, which the test does not provide. Nothing was sent.", a, by)}

@@ -11,19 +11,26 @@ import (
 	"unicode/utf8"
 )
 
-// This file looks into binary values. Without that, one generated ID would have a whole body masked.
+// This file splits binary values, such as Protocol Buffers, into fields or words. Otherwise one
+// generated ID in a message body would have the whole body replaced by a placeholder.
 
-// A protobufField is one in the wire format of Protocol Buffers. Its content is nil for a number.
+// A protobufField is one field of a message in the wire format of Protocol Buffers.
 type protobufField struct {
-	number  uint64
-	value   uint64
+	// number is the field's number in the message definition.
+	number uint64
+	// value is the value of a varint field, and 0 for any other field.
+	value uint64
+	// content holds the bytes of a length-delimited or fixed-size field. It is nil for a varint.
 	content []byte
 }
 
-// parseProtobuf returns the outer fields of a body, or nil if it has another format.
+// parseProtobuf returns the top-level fields of a body in the wire format of Protocol Buffers, or
+// nil if the body is not in that format.
 func parseProtobuf(body []byte) (fields []protobufField) {
 	const varint, fixed64, sized, fixed32 = 0, 1, 2, 5
-	if len(body) == 0 || body[0] >= ' ' { // that is text, unless the first three fields are empty
+	if len(body) == 0 || body[0] >= ' ' {
+		// A printable first byte means text. A message starts with such a byte only if its fields 1
+		// to 3 are all empty.
 		return nil
 	}
 	number := func() (uint64, bool) {
@@ -56,7 +63,9 @@ func parseProtobuf(body []byte) (fields []protobufField) {
 	return fields
 }
 
-// protobufFields returns the outer fields of a body, named like "body.2", or nil.
+// protobufFields returns the top-level fields of a Protocol Buffers message as a Row, or nil if
+// body has another format. Field 2 is called "body.2", and its repetitions "body.2.1", "body.2.2"
+// and so on.
 func protobufFields(body []byte) Row {
 	row := Row{}
 	counts := map[uint64]int{}
@@ -78,7 +87,8 @@ func protobufFields(body []byte) Row {
 	return row
 }
 
-// bytesOf returns the bytes that the text of a literal stands for, or nil if it is ordinary text.
+// bytesOf returns the binary data that a string value holds, either in hexadecimal after `\x` or as
+// a raw Protocol Buffers message. It returns nil for ordinary text.
 func bytesOf(text string) []byte {
 	if digits, ok := strings.CutPrefix(text, `\x`); ok {
 		raw, _ := hex.DecodeString(digits)
@@ -90,7 +100,8 @@ func bytesOf(text string) []byte {
 	return nil
 }
 
-// isProtobuf reports whether raw is in Protocol Buffers. Random bytes hardly have small field numbers in ascending order.
+// isProtobuf reports whether raw is very likely a Protocol Buffers message. The bytes must parse,
+// and must have small field numbers in ascending order, which random bytes hardly ever have.
 func isProtobuf(raw []byte) bool {
 	fields := parseProtobuf(raw)
 	for i, f := range fields {
@@ -101,8 +112,10 @@ func isProtobuf(raw []byte) bool {
 	return fields != nil
 }
 
-// readable returns text whose words are the fields of a message, or else the printable parts of raw.
-// The other bytes become signs that are in no word, so that they are never masked.
+// readable turns binary data into text that can be split into words. A Protocol Buffers message
+// becomes a list of fields, such as "1=1001 2=tea". In other data, printable ASCII is kept, and
+// each other byte becomes a Braille character. Braille is never part of a word, so those bytes are
+// never replaced by a placeholder.
 func readable(raw []byte) string {
 	var b strings.Builder
 	if !isProtobuf(raw) {
@@ -132,7 +145,8 @@ func readable(raw []byte) string {
 	return b.String()[1:]
 }
 
-// wordsOf returns the text of a literal, in a readable form if it is binary.
+// wordsOf returns the text in which to look for the words of a JSON literal: the content of the
+// literal, made [readable] if it is binary data.
 func wordsOf(literal string) string {
 	text := unquote(literal)
 	if raw := bytesOf(text); raw != nil {
@@ -141,7 +155,8 @@ func wordsOf(literal string) string {
 	return text
 }
 
-// shareBytes reports whether a and b have more in common than two IDs or times would.
+// shareBytes reports whether a and b have a run of eight bytes in common, which two random IDs or
+// two timestamps would not.
 func shareBytes(a, b []byte) bool {
 	const window = 8
 	for i := 0; i+window <= len(a); i++ {

@@ -18,7 +18,8 @@ func TestEnvelope(t *testing.T) {
 	}
 }
 
-// TestBytes checks that a generated part of a binary value hides no other.
+// TestBytes checks that a generated ID inside a binary message is replaced by a placeholder, and
+// that a change to another part of the message is still reported.
 func TestBytes(t *testing.T) {
 	nested := func(fields string) string { return "\x0a" + string(rune(len(fields))) + fields }
 	for _, test := range []struct{ name, first, second, got, want string }{

@@ -8,26 +8,37 @@ import (
 	"time"
 )
 
-// This file decides whether a time is what a recorded one has become. That is so if it is the same,
-// or if it has moved as the clock has: by seconds, days, weeks or months.
+// This file decides whether a time in the current run matches a time in a golden file. The two
+// match if they are equal, or if the time has advanced as the clock has since the file was written:
+// by seconds, days, weeks or months.
 
-// A calendar holds the clocks of a recording and of the present run.
+// A calendar compares the times in a golden file with the times of the current run, which may take
+// place on a later day or in another time zone.
 type calendar struct {
+	// then is the clock of the run that wrote the golden file.
 	then Clock
-	now  Clock
+	// now is the clock of the current run.
+	now Clock
 }
 
-// isDate reports whether m has no time of day. A file has such a time as it is, since a mask would not show its day.
+// isDate reports whether m is a date without a time of day. A golden file stores such a date as it
+// is, because a placeholder relative to the clock would not say which day is meant.
 func (m timestamp) isDate() bool { return m.unit == day }
 
+// storedTimes matches the times in a golden file, both literal times and placeholders such as
+// <now+2h>. It also matches UUIDs, so that their digits are not taken for a time.
 var storedTimes = regexp.MustCompile(offsetPlaceholder.String() + "|" + tokenPattern.String())
 
-// match gives the times of a field the text that they have among its recorded values.
+// match pairs the times that one field has in the current run, given as parts, with the times in
+// recorded, which is the text of that field's values in the golden file. It sets the placeholder of
+// each matching part so that the part is rendered as the golden file has it.
 func (c calendar) match(recorded string, parts []*part) {
 	stored := slices.DeleteFunc(storedTimes.FindAllString(recorded, -1), isUUID)
 	slices.Sort(stored)
 	stored = slices.Compact(stored)
-	// A day later, one date that moves may equal another that was recorded. So that reading comes first, if it fits all.
+	// A date that follows the clock may, a day later, equal another date in the golden file by
+	// chance. So if every time can be explained as having moved with the clock, that explanation
+	// wins.
 	moved := func(p *part) int {
 		if i := slices.Index(stored, p.placeholder); i >= 0 {
 			return i
@@ -47,7 +58,8 @@ func (c calendar) match(recorded string, parts []*part) {
 	}
 }
 
-// hasMoved reports whether p is a stored time or mask, moved as the clock has.
+// hasMoved reports whether the time p of the current run is what stored, a time or a placeholder in
+// the golden file, has become if it follows the clock.
 func (c calendar) hasMoved(stored string, p *part) bool {
 	if offset, form, ok := offsetOf(stored); ok {
 		return form == p.form && c.hasOffset(p, offset)
@@ -62,7 +74,8 @@ func (c calendar) hasMoved(stored string, p *part) bool {
 	if (!s.isDate() || !p.isDate()) && offsetsThen.overlaps(offsetsNow) {
 		return true
 	}
-	// The service may count its days in UTC, in the zone of its machine, or always in that of the recording.
+	// The service may count its days in UTC, in the time zone of the machine that runs it, or
+	// always in the time zone in which the golden file was written.
 	then, now := zoneOf(c.then.Ended), zoneOf(c.now.Ended)
 	for _, zones := range [][2]time.Duration{{0, 0}, {then, now}, {then, then}} {
 		for _, from := range []time.Time{c.then.Epoch, c.then.Ended} {
@@ -76,7 +89,8 @@ func (c calendar) hasMoved(stored string, p *part) bool {
 	return false
 }
 
-// wall returns what a clock in the given zone shows at m, as a time in UTC.
+// wall returns what a wall clock shows at the time m, if the clock is ahead of UTC by zone. The
+// result is expressed as a time in UTC. A timestamp without a zone is returned as it is.
 func (m timestamp) wall(zone time.Duration) time.Time {
 	if m.hasZone {
 		return m.at.UTC().Add(zone)
@@ -84,10 +98,13 @@ func (m timestamp) wall(zone time.Duration) time.Time {
 	return m.at
 }
 
-// follows reports whether a has become b while the clock has gone from one time to another, in whole units of the calendar.
+// follows reports whether a value that was a when the clock showed from can be b when the clock
+// shows to, because the value advances in whole minutes, hours, days, weeks, months or years. For
+// example, "next Monday" advances in whole weeks.
 func follows(a, b, from, to time.Time) bool {
 	const week = 7 * day
-	isAbout := func(t time.Time) bool { return b.Equal(t) || !t.Equal(a) && b.Sub(t).Abs() == time.Hour } // summer time may have begun or ended
+	// Allow an hour of difference, since daylight saving time may have begun or ended.
+	isAbout := func(t time.Time) bool { return b.Equal(t) || !t.Equal(a) && b.Sub(t).Abs() == time.Hour }
 	for _, unit := range []time.Duration{time.Minute, time.Hour} {
 		if a.Truncate(unit).Equal(a) && b.Sub(a) == to.Truncate(unit).Sub(from.Truncate(unit)) && a.Truncate(day) != a {
 			return true
@@ -99,8 +116,8 @@ func follows(a, b, from, to time.Time) bool {
 	days := to.Truncate(day).Sub(from.Truncate(day))
 	candidates := []time.Time{
 		a.Add(days),
-		a.Add(to.Truncate(week).Sub(from.Truncate(week))),                   // weeks that begin on Monday
-		a.Add(to.Add(day).Truncate(week).Sub(from.Add(day).Truncate(week))), // and on Sunday
+		a.Add(to.Truncate(week).Sub(from.Truncate(week))),                   // weeks from Monday
+		a.Add(to.Add(day).Truncate(week).Sub(from.Add(day).Truncate(week))), // weeks from Sunday
 		a.AddDate(0, months, 0),
 		a.Add(day).AddDate(0, months, 0).Add(-day), // the last day of a month
 		a.AddDate(to.Year()-from.Year(), 0, 0),
@@ -111,7 +128,8 @@ func follows(a, b, from, to time.Time) bool {
 	return slices.ContainsFunc(candidates, isAbout)
 }
 
-// monthsAfter returns t after n months. Go carries a day that the month lacks over to the next, and PostgreSQL does not.
+// monthsAfter returns the times that can be meant by n months after t. There are two if the target
+// month lacks the day of t: Go overflows into the next month, but PostgreSQL stops at the last day.
 func monthsAfter(t time.Time, n int) []time.Time {
 	carried := t.AddDate(0, n, 0)
 	if carried.Day() == t.Day() {
@@ -120,10 +138,14 @@ func monthsAfter(t time.Time, n int) []time.Time {
 	return []time.Time{carried, carried.AddDate(0, 0, -carried.Day())}
 }
 
-// hasOffset reports whether p is as far from the clock as a recorded mask says.
+// hasOffset reports whether the time p is at the given offset from the current clock. The offset
+// comes from a placeholder in the golden file, such as <now+30d>, so the comparison allows for
+// rounding, months of different lengths, daylight saving time and time zones.
 func (c calendar) hasOffset(p *part, offset time.Duration) bool {
 	const month = 730*time.Hour + 30*time.Minute
-	rounding := c.then.Ended.Sub(c.then.Began) + slack // a mask has the roundest offset that its run allows
+	// A placeholder names the roundest offset that fits its run, so it can be off by the run's
+	// length.
+	rounding := c.then.Ended.Sub(c.then.Began) + slack
 	if p.isEarly {
 		rounding = c.then.Ended.Sub(c.then.Epoch) + slack
 	}
@@ -134,7 +156,7 @@ func (c calendar) hasOffset(p *part, offset time.Duration) bool {
 		}
 	}
 	errors := []time.Duration{0}
-	if offset.Abs() > day { // summer time
+	if offset.Abs() > day { // Daylight saving time may begin or end in between.
 		errors = append(errors, time.Hour, -time.Hour)
 	}
 	if then, now := zoneOf(c.then.Ended), zoneOf(c.now.Ended); !p.hasZone {
@@ -147,12 +169,17 @@ func (c calendar) hasOffset(p *part, offset time.Duration) bool {
 	})
 }
 
-// otherDates matches a year, with the rest of a date in a form that cannot be read for certain. Its groups are what stands before the year, the year, and the rest.
+// otherDates matches a year from 2000 to 2099 with the rest of a date around it, in formats that
+// cannot be parsed reliably, such as "Jan 5, 2027" or "05/01/2027". Its three groups are the text
+// before the year, the year, and the text after the year.
 var otherDates = regexp.MustCompile(`(?i)((?:(?:mon|tue|wed|thu|fri|sat|sun)[a-z]*,? )?(?:\b\d\d?[ ./-]){0,2}` +
 	`(?:(?:(?:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*|Q[1-4])[ ,./-]+(?:\d\d?,? )?)?)` +
 	`(\d*20\d\d)((?:0[1-9]|1[0-2])?(?:[./-][QW]?\d\d?\b){0,2}(?:,? \d\d?:\d\d\b)?\d*)`)
 
-// replaceLooseDates masks the year of such a date, if that is this one or the next, now or at the recording. On a later day, it masks all of the date.
+// replaceLooseDates hides the dates in a JSON literal that cannot be parsed reliably, such as "Jan
+// 5, 2027", and that may follow the clock: their year is the current or the next year, either now
+// or when the golden file was written. On the day on which the file was written, only the year is
+// replaced, by <year>. On a later day, the whole date is replaced by <date>.
 func (c calendar) replaceLooseDates(literal string) string {
 	isLater := false
 	for _, zone := range []time.Duration{0, zoneOf(c.then.Ended), zoneOf(c.now.Ended)} {

@@ -6,17 +6,22 @@ import (
 	"strings"
 )
 
-// A Request is one by HTTP that has taken effect.
+// A Request is an HTTP request of the service that has taken effect at a stubbed API.
 type Request struct {
+	// Name is the request's method, host and path, such as "POST mail.test/send".
 	Name string
-	// Resource is set if it replaces the effect of an earlier request with the same.
+	// Resource is the URL of an idempotent request, such as a PUT, and is empty for others. The
+	// request replaces the effect of any earlier request with the same Resource.
 	Resource string
-	Row      Row
-	// Volatile holds the tokens and signatures in it, which right code may renew at any time.
+	// Row holds the fields of the request's body and the parameters of its URL.
+	Row Row
+	// Volatile holds the tokens and signatures in the request, which correct code may renew at any
+	// time.
 	Volatile []string
 }
 
-// RequestRow returns the row for the body of a request, and the named parts of its URL.
+// RequestRow returns the fields of an HTTP request: the fields of its body, and one field for each
+// element of url, which maps the name of a path segment or query parameter to its value.
 func RequestRow(url map[string]string, body []byte) Row {
 	row := Row{}
 	if len(body) > 0 {
@@ -28,13 +33,17 @@ func RequestRow(url map[string]string, body []byte) Row {
 	return row
 }
 
-// AddRequest returns the requests that are in effect after q.
+// AddRequest returns the requests that are in effect once q follows the earlier requests. If q has
+// a Resource, it replaces the earlier requests for that resource. The slice earlier is not
+// modified.
 func AddRequest(earlier []Request, q Request) []Request {
 	isReplaced := func(e Request) bool { return e.Resource != "" && e.Resource == q.Resource }
 	return append(slices.DeleteFunc(slices.Clone(earlier), isReplaced), q)
 }
 
-// Calls returns the entries for requests. A volatile value is hidden, and so is not compared, unless it is known.
+// Calls returns a snapshot entry for each HTTP request. It replaces a request's volatile values,
+// such as access tokens, by [Hidden], so that they are not compared. A value that also occurs in
+// the test's messages or in the tables is ordinary data, and is kept.
 func Calls(requests []Request, messages []string, tables map[string][]string) (entries Snapshot) {
 	for _, q := range requests {
 		row := maps.Clone(q.Row)

@@ -10,37 +10,54 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/words"
 )
 
-// A Kind is a way in which a result can be wrong.
+// A Kind is a way in which the final state of a run can differ from the expected state.
 type Kind int
 
 const (
-	Changed Kind = iota // a field has another value
+	// Changed means that a field of a row or message has another value than expected.
+	Changed Kind = iota
+	// Missing means that an expected row, message or HTTP call is absent.
 	Missing
+	// Extra means that there is a row, message or HTTP call that was not expected.
 	Extra
-	Duplicate // a message that equals another one
-	Reordered // two messages about the same entity have changed places
+	// Duplicate means that a message or HTTP call was sent again, although it was expected once.
+	Duplicate
+	// Reordered means that two messages about the same entity were published in the wrong order.
+	Reordered
 )
 
-// A Difference is one thing that is wrong with a result.
+// A Difference is one way in which the final state of a run differs from the expected state.
 type Difference struct {
-	Kind   Kind
+	// Kind says whether something is changed, missing, extra, duplicated or out of order.
+	Kind Kind
+	// Source is the table, topic, HTTP call or in-memory state that differs; see [Entry].
 	Source string
-	// For a changed field, Got and Want are its literals, if they differ.
+	// Field is the name of the field that differs if Kind is Changed, and is otherwise empty.
 	Field string
-	Got   string
-	Want  string
-	// HasID reports whether a receiver could tell a copy from a new message, and HasNamedID whether by a field that is named like the ID of one.
-	HasID      bool
+	// Got is the actual value of a changed field, as JSON. It is empty if the field is absent, or
+	// if the field only holds the generated ID of the wrong row.
+	Got string
+	// Want is the expected value of a changed field, as JSON. It is empty if the field should be
+	// absent, or if the field only holds the generated ID of the wrong row.
+	Want string
+	// HasID is true for a duplicate message that carries some ID by which a consumer could
+	// deduplicate it.
+	HasID bool
+	// HasNamedID is true if HasID is true and a field of the duplicate is named like a message ID,
+	// such as "event_id".
 	HasNamedID bool
-	// Expires reports whether the store removes an extra row by itself.
+	// Expires is true for an extra row that its store will delete after a while, such as a Redis
+	// key with a time to live.
 	Expires bool
-	// Name identifies it without its values, such as "orders.status" or "extra orders".
+	// Name identifies the difference without its values, such as "orders.status" or "extra orders".
+	// Users store these names in calls of Accept, so the names must not change.
 	Name string
-	// Text is a clause that describes it.
+	// Text describes the difference in a report, such as `orders.cents is 900, but should be 450`.
 	Text string
 }
 
-// Excess returns by how much a changed number is too high, or 0 for any other difference.
+// Excess returns the actual value minus the expected value if d is a changed number, and 0 for any
+// other difference.
 func (d Difference) Excess() float64 {
 	if !numberPattern.MatchString(d.Got) || !numberPattern.MatchString(d.Want) {
 		return 0
@@ -48,7 +65,9 @@ func (d Difference) Excess() float64 {
 	return valueOf(d.Got) - valueOf(d.Want)
 }
 
-// Pattern returns what a test would list in Ignore to leave d out. That ends before a name with a UUID, which the next run lacks.
+// Pattern returns the pattern that a test would list in Ignore to leave d out, such as
+// "orders.status". If a part of the field's name contains a UUID, the pattern ends before that
+// part, because the next run will have another UUID.
 func (d Difference) Pattern() string {
 	names := strings.Split(d.Field, ".")
 	if i := slices.IndexFunc(names, uuidPattern.MatchString); i >= 0 {
@@ -57,10 +76,11 @@ func (d Difference) Pattern() string {
 	return strings.TrimSuffix(d.Source+"."+strings.Join(names, "."), ".")
 }
 
-// IsHeader reports whether d is about a header of a message.
+// IsHeader reports whether the field that differs is a message header.
 func (d Difference) IsHeader() bool { return strings.HasPrefix(d.Field, headerPrefix) }
 
-// Lateness returns by how much a changed time is too late, or 0 for any other difference.
+// Lateness returns the actual time minus the expected time if d is a changed time, and 0 for any
+// other difference.
 func (d Difference) Lateness() time.Duration {
 	is, _, isPlaceholder := offsetOf(unquote(d.Got))
 	if should, _, ok := offsetOf(unquote(d.Want)); ok && isPlaceholder {
@@ -73,7 +93,8 @@ func (d Difference) Lateness() time.Duration {
 	return 0
 }
 
-// timeOf returns the time that is all of a literal.
+// timeOf parses a JSON literal that consists of one time and nothing else. It returns false for any
+// other literal.
 func timeOf(literal string) (timestamp, bool) {
 	if text := unquote(literal); text != "" && tokenPattern.FindString(text) == text && !isUUID(text) {
 		return parseTimestamp(text)
@@ -81,23 +102,28 @@ func timeOf(literal string) (timestamp, bool) {
 	return timestamp{}, false
 }
 
-// isWithin reports whether a literal is the mask of a time that is at most the given duration from the present.
+// isWithin reports whether a JSON literal is the placeholder of a time, such as "<now+2h>", whose
+// offset from the present is at most d in either direction.
 func isWithin(literal string, d time.Duration) bool {
 	offset, _, ok := offsetOf(unquote(literal))
 	return ok && offset.Abs() <= d
 }
 
-// IsTime reports whether d is only about a time, of which one result has the present.
+// IsTime reports whether d is a changed time field in which one side is the present time, and the
+// other side is a fixed time or is empty.
 func (d Difference) IsTime() bool {
 	isOther := func(literal string) bool { _, ok := timeOf(literal); return ok || isBlank(literal) }
 	return isWithin(d.Got, 0) && isOther(d.Want) || isWithin(d.Want, 0) && isOther(d.Got)
 }
 
-// IsDelay reports whether d is between two times that are both within a day of the present.
+// IsDelay reports whether d is a changed time field whose actual and expected values both follow
+// the clock and are within a day of the present.
 func (d Difference) IsDelay() bool { return isWithin(d.Got, day) && isWithin(d.Want, day) }
 
-// Diff returns what keeps got from being want, sorted by source: topics come first, and inboxes and IDs last.
-// It leaves out the order of messages; see [Masks.Reordered].
+// Diff returns the differences between the expected snapshot want and the actual snapshot got,
+// after replacing generated values by placeholders. The list is sorted by source: messages and HTTP
+// calls come first, and inbox tables and mismatched IDs come last. Diff does not compare the order
+// of messages; see [Placeholders.Reordered].
 func (ph *Placeholders) Diff(want, got Snapshot) []Difference {
 	if ph.agreeFolded(want, got, func(want, got Snapshot) bool { return len(ph.diff(want, got)) == 0 }) {
 		return nil
@@ -105,6 +131,8 @@ func (ph *Placeholders) Diff(want, got Snapshot) []Difference {
 	return ph.diff(want.unfolded(), got.unfolded())
 }
 
+// diff implements [Placeholders.Diff] for the snapshots as they are: it does not flatten a large
+// JSON value that is stored as one literal.
 func (ph *Placeholders) diff(want, got Snapshot) []Difference {
 	a, b := ph.split(want), ph.split(got)
 	matchTimes(a, b)
@@ -117,16 +145,21 @@ func (ph *Placeholders) diff(want, got Snapshot) []Difference {
 	return diff(render(a, ownPlaceholder), rendered, duplicates)
 }
 
-// A entryKey identifies equal entries.
+// An entryKey is a comparable form of an [Entry]. Two entries have the same entryKey if they have
+// the same source and the same fields.
 type entryKey struct {
+	// source is the name of the entry's table, topic, HTTP call or in-memory state.
 	source string
-	row    string
+	// row holds all fields of the entry, formatted by [Row.String].
+	row string
 }
 
+// key returns the source and the fields of e in a form that can be a map key.
 func (e Entry) key() entryKey { return entryKey{e.Source, e.Row.String()} }
 
-// subtract returns the entries that a has and b lacks, and those that b has and a lacks, in order.
-// A row that one of them removes counts as one that the other has.
+// subtract compares two snapshots as multisets. It returns the entries that only a has, and the
+// entries that only b has, each sorted. A row that one snapshot removes counts as a row that the
+// other snapshot adds.
 func subtract(a, b Snapshot) (onlyA, onlyB Snapshot) {
 	counts := map[entryKey]int{}
 	entries := map[entryKey]Entry{}
@@ -161,7 +194,9 @@ func subtract(a, b Snapshot) (onlyA, onlyB Snapshot) {
 	return onlyA, onlyB
 }
 
-// diff compares masked results. copies has an element for each entry of got that repeats another, which says whether that has an ID.
+// diff returns the differences between two snapshots whose generated values are already replaced by
+// placeholders. For each message or HTTP call in got that repeats an earlier one, duplicates has
+// one boolean under the entry's key, which says whether the duplicate carries an ID.
 func diff(want, got Snapshot, duplicates map[entryKey][]bool) []Difference {
 	missing, surplus := subtract(withoutNumbers(want), withoutNumbers(got))
 	list := misplacedIDs(want, got)
@@ -175,7 +210,9 @@ func diff(want, got Snapshot, duplicates map[entryKey][]bool) []Difference {
 				Name:   "copies of " + name,
 				Text:   describe(e, "", "gets a second copy of", "takes effect twice with"),
 			}
-			d.HasID = duplicates[k][0] && kind+":" == TopicPrefix // only an idempotency key tells a host of a copy
+			// An ID counts only in a message: an HTTP API detects a duplicate only by an
+			// idempotency key.
+			d.HasID = duplicates[k][0] && kind+":" == TopicPrefix
 			d.HasNamedID = d.HasID && slices.ContainsFunc(sortedKeys(e.Row), words.MessageID.MatchString)
 			list = append(list, d)
 			duplicates[k] = duplicates[k][1:]
@@ -229,7 +266,8 @@ func diff(want, got Snapshot, duplicates map[entryKey][]bool) []Difference {
 	return list
 }
 
-// describe returns a clause about e, with the verb for its kind of source.
+// describe returns a clause about e for a report, such as `orders lacks {"id": 1}`. Its verb is
+// ofTopic for a message, ofCall for an HTTP call, and ofTable for any other entry.
 func describe(e Entry, ofTable, ofTopic, ofCall string) string {
 	if call, ok := strings.CutPrefix(e.Source, CallPrefix); ok {
 		return fmt.Sprintf("the call %s %s %s", call, ofCall, Short(e.Row.String()))
@@ -240,8 +278,10 @@ func describe(e Entry, ofTable, ofTopic, ofCall string) string {
 	return fmt.Sprintf("%s %s %s", e.Source, ofTable, Short(e.Row.String()))
 }
 
-// nearest returns the index of the candidate that is likeliest to be another version of e, and the fields
-// in which they differ. It is -1 if none shares a value with e. A long list is searched only in part.
+// nearest finds the candidate that is most likely a changed version of e: the entry of the same
+// source that differs from e in the fewest fields. It returns the candidate's index and the names
+// of those fields, or -1 if no candidate shares a value with e. The candidates must be sorted by
+// source, and only the first 100 of e's source are searched.
 func nearest(e Entry, candidates Snapshot) (best int, fields []string) {
 	best = -1
 	first := slices.IndexFunc(candidates, func(c Entry) bool { return c.Source == e.Source })
@@ -271,7 +311,8 @@ func nearest(e Entry, candidates Snapshot) (best int, fields []string) {
 	return best, fields
 }
 
-// stateKey returns the key of an entry of a state that is a map, or of a store of keys, and otherwise "".
+// stateKey returns the key of e, as JSON, if e is an element of an in-memory map or of a key-value
+// store such as Redis. It returns "" for any other entry.
 func (e Entry) stateKey() string {
 	if !isSent(e.Source) && strings.Contains(e.Source, ":") {
 		return e.Row["key"]
@@ -279,7 +320,7 @@ func (e Entry) stateKey() string {
 	return ""
 }
 
-// Short cuts text to a length that suits a report.
+// Short cuts text to 200 characters for a report, and appends "..." if it has cut anything off.
 func Short(text string) string {
 	const limit = 200
 	if runes := []rune(text); len(runes) > limit {

@@ -8,10 +8,13 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/words"
 )
 
-// A Filter selects fields, or with an empty field whole sources.
+// A Filter reports whether a field of a table, topic or other source is selected. When it is called
+// with an empty field, it reports whether the whole source is selected.
 type Filter func(source, field string) bool
 
-// Patterns selects what one of the patterns matches, and the fields below that.
+// Patterns returns a filter for the patterns of a test's Ignore list, which have the syntax of
+// [path.Match]. A pattern is matched against a source, such as "orders", and against a source with
+// a field, such as "orders.payload". It also selects all fields that are nested in what it matches.
 func Patterns(patterns []string) Filter {
 	return func(source, field string) bool {
 		if len(patterns) == 0 {
@@ -32,7 +35,8 @@ func Patterns(patterns []string) Filter {
 	}
 }
 
-// matches is [path.Match], but in a call or a key a star also stands for several parts of a path.
+// matches reports whether name matches pattern, as [path.Match] does. In the name of an HTTP call,
+// a table or a key, however, a star also matches slashes.
 func matches(pattern, name string) bool {
 	if strings.HasPrefix(name, CallPrefix) || IsTable(name) {
 		pattern, name = strings.ReplaceAll(pattern, "/", "\n"), strings.ReplaceAll(name, "/", "\n")
@@ -41,28 +45,33 @@ func matches(pattern, name string) bool {
 	return ok
 }
 
-// IsAttempts reports whether a column, or with an empty field a table, is named like a record of attempts.
-// It leaves the JSON in other columns alone, which may be an event that announces an error.
+// IsAttempts reports whether a column is named like a record of failed attempts, such as
+// "retry_count". If field is empty, it checks the name of the table instead. It does not look at
+// the names inside a JSON column, because such a column may hold an event that reports an error.
 func IsAttempts(source, field string) bool {
 	column, _, _ := strings.Cut(field, ".")
 	return IsTable(source) && words.Attempts.MatchString(cmp.Or(column, source))
 }
 
-// IsInbox reports whether source is a table that is named like a record of the messages that were handled.
+// IsInbox reports whether source is a table that is named like a consumer's record of the messages
+// that it has handled, such as "processed_events".
 func IsInbox(source string) bool { return IsTable(source) && words.Inbox.MatchString(source) }
 
-// IsOutbox reports whether source is a table that is named like an outbox.
+// IsOutbox reports whether source is a table that is named like a transactional outbox.
 func IsOutbox(source string) bool { return IsTable(source) && words.Outbox.MatchString(source) }
 
-// IsTable reports whether source is no topic, call or state.
+// IsTable reports whether the Source of an [Entry] names stored data, such as a database table, and
+// not a topic, an HTTP call or in-memory state.
 func IsTable(source string) bool { return !isSent(source) && !strings.HasPrefix(source, StatePrefix) }
 
-// isSent reports whether source is a topic or a call.
+// isSent reports whether the Source of an [Entry] names a topic or an HTTP call.
 func isSent(source string) bool {
 	return strings.HasPrefix(source, TopicPrefix) || strings.HasPrefix(source, CallPrefix)
 }
 
-// TableNamed returns the source of r that a statement may mean by the given name.
+// TableNamed returns the name under which snap lists the table that an SQL statement calls name.
+// The two names may differ in case or by a schema prefix. If snap has no such table, the result is
+// name.
 func TableNamed(name string, snap Snapshot) string {
 	for _, source := range snap.Sources() {
 		if strings.EqualFold(source, strings.TrimPrefix(name, "public.")) ||
@@ -73,7 +82,7 @@ func TableNamed(name string, snap Snapshot) string {
 	return name
 }
 
-// Without returns r without what the filters select.
+// Without returns a copy of snap without the sources and fields that any of the filters selects.
 func (snap Snapshot) Without(filters ...Filter) (rest Snapshot) {
 	isSelected := func(source, field string) bool {
 		for _, selects := range filters {

@@ -5,19 +5,25 @@ import (
 	"strings"
 )
 
-// This file spares the runs the work of comparing large values field by field.
+// This file saves the work of comparing large JSON values field by field.
 //
-// A large array or object of small parts stays folded: its JSON is one literal. If two results are equal with such literals,
-// and nothing in those is masked, they are equal. In any other case they are unfolded, so that no verdict depends on a size.
+// A large array or object whose elements are small stays folded: its JSON is stored as one literal.
+// If two snapshots are equal with their folded literals, and nothing in those literals needs a
+// placeholder, then the snapshots are equal. In every other case the literals are unfolded, that
+// is, flattened into fields, so that no verdict depends on the size of a value.
 
-// foldSize is the least size of a large literal.
+// foldSize is the size in bytes from which a JSON object or array may be kept as one literal,
+// instead of being flattened into fields.
 const foldSize = 4096
 
+// isFolded reports whether a field's value is a large JSON object or array that has not been
+// flattened.
 func isFolded(literal string) bool {
 	return len(literal) >= foldSize && (literal[0] == '{' || literal[0] == '[')
 }
 
-// unfoldedIf returns r with the fields of each folded literal whose name is selected.
+// unfoldedIf returns a copy of r in which each large JSON object or array is flattened into fields,
+// if the function is returns true for the name of the field that holds it.
 func (r Row) unfoldedIf(is func(name string) bool) Row {
 	all := make(Row, len(r))
 	for name, literal := range r {
@@ -30,8 +36,11 @@ func (r Row) unfoldedIf(is func(name string) bool) Row {
 	return all
 }
 
+// unfolded returns a copy of r in which every large JSON object or array is flattened into fields.
 func (r Row) unfolded() Row { return r.unfoldedIf(func(string) bool { return true }) }
 
+// unfoldedIf returns a copy of snap in which each large JSON object or array is flattened into
+// fields, if the function is returns true for the source and the name of the field that holds it.
 func (snap Snapshot) unfoldedIf(is func(source, name string) bool) Snapshot {
 	snap = slices.Clone(snap)
 	for i, e := range snap {
@@ -40,11 +49,15 @@ func (snap Snapshot) unfoldedIf(is func(source, name string) bool) Snapshot {
 	return snap
 }
 
+// unfolded returns a copy of snap in which every large JSON object or array is flattened into
+// fields.
 func (snap Snapshot) unfolded() Snapshot {
 	return snap.unfoldedIf(func(_, _ string) bool { return true })
 }
 
-// Exposed returns r with each field that one of the patterns may select. [Result.Without] does not see those in a folded literal.
+// Exposed returns a copy of snap in which a large JSON value is flattened into fields if one of the
+// Ignore patterns might select a field inside it. Call Exposed before [Snapshot.Without], which
+// cannot see into a value that has not been flattened.
 func (snap Snapshot) Exposed(patterns []string) Snapshot {
 	return snap.unfoldedIf(func(source, name string) bool {
 		below := source + "." + name + "."
@@ -56,7 +69,9 @@ func (snap Snapshot) Exposed(patterns []string) Snapshot {
 	})
 }
 
-// isConstant reports whether a literal of e is large, and has nothing that is masked. The caller holds m.mu.
+// isConstant reports whether the field of e with the given name holds a large value in which
+// nothing needs a placeholder, so that the value can be compared as plain text. The caller must
+// hold ph.mu.
 func (ph *Placeholders) isConstant(e Entry, name string) bool {
 	literal := e.Row[name]
 	if len(literal) < foldSize {
@@ -72,13 +87,18 @@ func (ph *Placeholders) isConstant(e Entry, name string) bool {
 		isConstant = isConstant && ph.isStable(field, literal) &&
 			!slices.ContainsFunc(ph.partsOf(field, literal, e.Clock), func(p part) bool { return p.kind >= clockTime })
 	}
-	if isConstant { // any other may be new in each run
+	if isConstant {
+		// Cache only constant values. Any other value may be new in each run, and would fill the
+		// cache.
 		ph.constants.Store(w, true)
 	}
 	return isConstant
 }
 
-// agreeFolded reports whether two results have folded literals, and agree with those as they are.
+// agreeFolded is the fast path for comparing snapshots with large JSON values. It reports whether
+// want and got have such values, none of the values needs a placeholder, and agree returns true for
+// the snapshots as they are. If the result is false, the caller must flatten the values and compare
+// again.
 func (ph *Placeholders) agreeFolded(want, got Snapshot, agree func(want, got Snapshot) bool) bool {
 	ph.mu.RLock()
 	hasFolded := false

@@ -6,7 +6,8 @@ import (
 	"testing"
 )
 
-// A value has the same verdict whether it is large or small.
+// TestLarge checks that a JSON value gives the same differences whether it is small and is
+// flattened into fields, or is large and is kept as one literal.
 func TestLarge(t *testing.T) {
 	for _, test := range []struct{ name, first, second, got, ignored, want string }{
 		{name: "equal", first: `1, "a"`, second: `1, "a"`, got: `1, "a"`},

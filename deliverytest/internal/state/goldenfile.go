@@ -10,28 +10,37 @@ import (
 	"time"
 )
 
-// This file reads and writes the recorded file.
+// This file encodes and decodes golden files.
 
-// FileVersion is that of the files which are written. Those of each earlier version must stay readable.
+// FileVersion is the format version of the golden files that this release writes. Files of every
+// earlier version must stay readable.
 const FileVersion = 2
 
-// A GoldenFile is the recorded form of a result.
+// A GoldenFile is the final state of a fault-free run, in the form that a test stores on disk.
+// Later executions of the test compare their final state with it.
 type GoldenFile struct {
+	// Version is the format version of the file, from 1 to [FileVersion].
 	Version int
-	// recorded is the clock of the run, in the local zone. Version 1 has none.
+	// recorded is the clock of the run that wrote the file, in that machine's time zone. It is zero
+	// for a file of version 1.
 	recorded Clock
-	// entries has the new version of a row that was updated, but not the old one.
+	// entries holds the rows, messages and calls of the final state, with placeholders for
+	// generated values. For an updated row, it has the new version but not the old version.
 	entries Snapshot
-	// unchanged lists the other tables, so that they can be told from those that were created later.
+	// unchanged lists the tables that existed but that the run did not change, so that they can be
+	// told from tables that were added to the schema after the file was written.
 	unchanged []string
 }
 
-// HasMessages reports whether anything was published, apart from what ignored selects.
+// HasMessages reports whether f holds a published message whose topic the filter ignored does not
+// select.
 func (f *GoldenFile) HasMessages(ignored Filter) bool {
 	return f.entries.Without(ignored).HasMessages()
 }
 
-// Unknown selects what did not exist when f was recorded: tables, columns, and the ID and the headers of a topic's messages.
+// Unknown returns a filter that selects what did not exist when f was written: new tables, new
+// columns, and a message ID or header that no message of its topic had. A comparison with f leaves
+// these out, so that adding a column does not fail the test.
 func (f *GoldenFile) Unknown() Filter {
 	known := map[fieldText]bool{}
 	topOf := func(source, field string) fieldText {
@@ -54,7 +63,8 @@ func (f *GoldenFile) Unknown() Filter {
 	}
 }
 
-// HasSameFields reports whether f and g know the same tables and fields.
+// HasSameFields reports whether the golden files f and g have the same format version and know the
+// same tables, columns and message headers. It does not compare values.
 func (f *GoldenFile) HasSameFields(g *GoldenFile) bool {
 	lacks := func(f, g *GoldenFile) bool {
 		return fmt.Sprint(g.entries.Without(f.Unknown())) != fmt.Sprint(g.entries.Without())
@@ -62,7 +72,7 @@ func (f *GoldenFile) HasSameFields(g *GoldenFile) bool {
 	return f.Version == g.Version && slices.Equal(f.unchanged, g.unchanged) && !lacks(f, g) && !lacks(g, f)
 }
 
-// Encode returns JSON that has one line for each row.
+// Encode returns the content of the golden file: JSON with one line for each row or message.
 func (f *GoldenFile) Encode() []byte {
 	section := func(isRemoved bool) string {
 		rows := map[string][]string{}
@@ -94,7 +104,8 @@ func (f *GoldenFile) Encode() []byte {
 		section(false), section(true), strings.Join(unchanged, ", "))
 }
 
-// Decode reads a file of any version, in any layout. Its errors start with the name of the file and a line.
+// Decode parses a golden file of any supported version, however its JSON is indented. An error
+// starts with the given file name and a line number.
 func Decode(name string, data []byte) (*GoldenFile, error) {
 	data = bytes.TrimPrefix(data, []byte("\ufeff"))
 	var sections map[string]json.RawMessage
@@ -105,7 +116,7 @@ func Decode(name string, data []byte) (*GoldenFile, error) {
 		Deleted   map[string][]map[string]json.RawMessage
 		Unchanged []string
 	}
-	json.Unmarshal(data, &sections) // the next call has the same errors
+	json.Unmarshal(data, &sections) // The next call reports any error.
 	err := json.Unmarshal(data, &stored)
 	wanted := []string{"deleted", "recorded", "unchanged", "version", "written"}
 	if stored.Version == 1 {

@@ -8,20 +8,29 @@ import (
 	"strings"
 )
 
-// This file compares generated IDs.
+// This file compares generated IDs, which differ in every run.
 //
-// An ID is masked by its home: the field that is likeliest to have made it, as in <new orders.id>. So an
-// event that has the ID of no row differs from one that has. If a home has several IDs, each in a row of
-// its own, they also get numbers, as in <new orders.id#2>. Two results must then be equal under one renumbering.
+// An ID is replaced by a placeholder that names its origin: the field that most likely generated
+// the ID, as in <new orders.id>. So an event with the ID of a stored row differs from an event with
+// an ID that no row has. If an origin has several IDs, each in a row of its own, the placeholders
+// also get numbers, as in <new orders.id#2>. Two snapshots are then equal if one renumbering of the
+// IDs turns the first into the second.
 
+// numberedID matches the placeholder of a generated ID that has a number, such as <new
+// orders.id#2>. Its groups are the field that generated the ID, and the number.
 var numberedID = regexp.MustCompile(`<new ([^<>]*)#(\w+)>`)
 
-// nameIDs gives each generated part its mask.
+// nameIDs sets the placeholder of each generated ID in rows. All occurrences of one ID get the same
+// placeholder, which names the field that most likely generated the ID, such as <new orders.id>.
 func nameIDs(rows []splitEntry) {
+	// A use is one occurrence of a generated ID.
 	type use struct {
+		// part is the piece of a value that holds the ID.
 		*part
+		// field is the source and the name of the field, such as "orders.id".
 		field string
-		row   string
+		// row is the text of the whole row in which the ID occurs.
+		row string
 	}
 	wholes := map[string]bool{}
 	for _, r := range rows {
@@ -51,6 +60,8 @@ func nameIDs(rows []splitEntry) {
 			}
 		}
 	}
+	// The origin of an ID is the use with the lowest rank. Prefer a field that holds only the ID,
+	// then a table to a message, then a field called "id", and then the shortest name.
 	rank := func(u use) string {
 		return fmt.Sprintf("%t %t %t %3d %s",
 			!u.isWhole, !IsTable(u.field), !strings.HasSuffix(u.field, ".id"), len(u.field), u.field)
@@ -60,7 +71,9 @@ func nameIDs(rows []splitEntry) {
 	for _, id := range order {
 		origin := slices.MinFunc(uses[id], func(a, b use) int { return strings.Compare(rank(a), rank(b)) })
 		byOrigin[origin.field] = append(byOrigin[origin.field], id)
-		// It may be that of a process or a batch, which a fault changes.
+		// An ID in several rows of its origin may identify a process or a batch, and a fault can
+		// change which rows share it. Such an origin gets no numbers. Nor does an origin with IDs
+		// that are too short to be matched across fields.
 		isInOtherRow := func(u use) bool { return u.field == origin.field && u.row != origin.row }
 		if id.field != "" || slices.ContainsFunc(uses[id], isInOtherRow) {
 			isShared[origin.field] = true
@@ -81,8 +94,10 @@ func nameIDs(rows []splitEntry) {
 	}
 }
 
-// identity returns what the parts with the same ID share. A text that two fields may have by chance belongs to its field,
-// unless it is a number that some field has by itself.
+// identity returns a key that is equal for all occurrences of one generated ID, given the ID's text
+// and a field in which it occurs. A short text or a time of day may occur in two fields by chance,
+// so its key includes the field. A short number is still matched across fields if isWhole is true,
+// which says that some field holds that number and nothing else.
 func identity(field, text string, isWhole bool) fieldText {
 	switch {
 	case strings.Trim(text, "0123456789") == "" && (isWhole || len(text) >= 4):
@@ -95,7 +110,9 @@ func identity(field, text string, isWhole bool) fieldText {
 	return fieldText{text: text}
 }
 
-// renumber replaces the number of each ID in r. An empty one is left out.
+// renumber returns a copy of snap in which the number in each placeholder such as <new orders.id#2>
+// is replaced by the result of with. That function gets the placeholder and the field that it
+// names. If it returns "", the placeholder loses its number.
 func renumber(snap Snapshot, with func(placeholder, origin string) string) Snapshot {
 	return snap.rewrite(func(e Entry, name string) string {
 		if !strings.Contains(e.Row[name], "#") {
@@ -108,15 +125,20 @@ func renumber(snap Snapshot, with func(placeholder, origin string) string) Snaps
 	})
 }
 
+// withoutNumbers returns a copy of snap in which each numbered placeholder, such as <new
+// orders.id#2>, has lost its number.
 func withoutNumbers(snap Snapshot) Snapshot {
 	return renumber(snap, func(_, _ string) string { return "" })
 }
 
-// misplacedIDs returns the fields of got whose IDs no renumbering turns into those of want.
+// misplacedIDs returns a difference for each field of got that holds the generated ID of the wrong
+// row, so that no renumbering of the IDs turns got into want.
 //
-// It looks only at the entries that are equal apart from the numbers, so that one wrong field is not reported
-// again wherever the ID of its row occurs. Each number is replaced by a hash of the entries around it. Equal
-// results then stay equal. First those are only the rows at its home, which shows best which field is wrong.
+// It looks only at entries that are equal apart from the numbers of their placeholders, so that one
+// wrong field is not reported again wherever the ID of its row occurs. It replaces each number by a
+// hash of the entries that contain the ID, which keeps equal snapshots equal. The first pass hashes
+// only the row that generated each ID, because that shows best which field is wrong. The second
+// pass also hashes the entries that are linked to that row.
 func misplacedIDs(want, got Snapshot) []Difference {
 	sides := []Snapshot{want, got}
 	origins := map[string]int{}
@@ -153,7 +175,9 @@ func misplacedIDs(want, got Snapshot) []Difference {
 	return nil
 }
 
-// hashIDs numbers each ID by the entries that are up to depth links away from it, or with 0 by those at its home.
+// hashIDs returns a copy of snap in which the number of each ID's placeholder is a hash that does
+// not depend on how the IDs were numbered. The hash covers the entries that are at most depth
+// shared IDs away from the ID. If depth is 0, it covers only the row that generated the ID.
 func hashIDs(snap Snapshot, depth int) Snapshot {
 	hashed := withoutNumbers(snap)
 	for range max(1, depth) {
@@ -173,7 +197,10 @@ func hashIDs(snap Snapshot, depth int) Snapshot {
 	return hashed
 }
 
-// describeMisplaced names the fields in which entries differ that are equal without their numbers. A home is named only if nothing else is.
+// describeMisplaced pairs the missing and extra entries that are equal apart from the numbers of
+// their ID placeholders, and returns a difference for each field in which a pair differs. It
+// reports a field that generates an ID, such as "orders.id", only if no field that refers to an ID
+// differs.
 func describeMisplaced(missing, extra Snapshot) []Difference {
 	byOrigin := map[bool][]Difference{}
 	bare := withoutNumbers(extra)

@@ -8,11 +8,14 @@ import (
 	"slices"
 )
 
-// unexportedField holds a value of a state that JSON leaves out.
+// unexportedField is the name of the field that holds a value of in-memory state which JSON leaves
+// out, because the value's struct has no exported fields.
 const unexportedField = "(unexported)"
 
-// Parts returns the entries for a state: one for each key or element of its JSON.
-// A key is stored as a value, so that a generated one can be masked.
+// Parts returns the snapshot entries for a service's in-memory state, under the given source. There
+// is one entry for each key or element of the state's JSON, and one for each value in a struct
+// without exported fields. A map key is stored as the value of a field called "key", so that a
+// generated key can be replaced by a placeholder.
 func Parts(source string, state any) (parts Snapshot, err error) {
 	encoded, err := json.Marshal(state)
 	if err != nil {
@@ -37,16 +40,23 @@ func Parts(source string, state any) (parts Snapshot, err error) {
 	return parts, w.err
 }
 
-// A walker reads the structs without exported fields, whose JSON is always {}.
+// A walker uses reflection to collect the values in structs that have no exported fields. The JSON
+// of such a struct is always {}, so a change to it would otherwise go unnoticed.
 type walker struct {
+	// found holds each collected value with its path, such as ".views[a] = 2".
 	found []string
-	// seen holds the pointers that lead to the present value.
+	// seen holds the pointers on the path to the current value, so that a cycle ends the walk.
 	seen map[uintptr]bool
-	err  error
+	// err is set if the walker has met a value that cannot be compared, such as a sync.Map.
+	err error
 }
 
+// marshalers lists the interfaces by which a type chooses its own JSON encoding.
 var marshalers = []reflect.Type{reflect.TypeFor[json.Marshaler](), reflect.TypeFor[encoding.TextMarshaler]()}
 
+// walk visits v, which is found at path within the state, and all that v refers to. The flag
+// isHidden says that v is inside a struct without exported fields. Only such values are added to
+// w.found.
 func (w *walker) walk(path string, v reflect.Value, isHidden bool) {
 	if !v.IsValid() || !isHidden && slices.ContainsFunc(marshalers, v.Type().Implements) {
 		return

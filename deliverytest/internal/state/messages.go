@@ -9,9 +9,12 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/words"
 )
 
-// This file compares what only messages have: copies, and an order.
+// This file checks the two properties that messages have and rows do not: whether a message is a
+// duplicate, and whether messages are in the right order.
 
-// duplicatesIn returns the indices of the messages that repeat an earlier one. One with a new ID is no copy, but one with a later time is.
+// duplicatesIn returns the indices of the messages and HTTP calls in rows that repeat an earlier
+// one. A message with a newly generated ID is not a duplicate, but a message that differs only by a
+// later reading of the clock is.
 func duplicatesIn(rows []splitEntry) (indices []int) {
 	seen := map[entryKey]bool{}
 	for i, r := range rows {
@@ -29,16 +32,19 @@ func duplicatesIn(rows []splitEntry) (indices []int) {
 	return indices
 }
 
-// hasID reports whether a message of r has something by which a receiver can know it again: a generated
-// value, or the ID of something that the run has created or given a new state.
-// A field is an ID by its name, or if a row or a message of the test has its value as one.
+// hasID reports whether a message in snap carries something by which a consumer could deduplicate
+// it: a message ID, a generated value, or the ID of an entity that the run has created or moved to
+// a new state. A field counts as an ID by its name, or because a table row or one of the test's
+// messages has the same value in a field that is named like an ID.
 func (ph *Placeholders) hasID(message splitEntry, snap Snapshot) bool {
 	moved := transitions(snap)
 	isID := func(name, literal string) bool {
 		return words.EntityID.MatchString(name) && !isBlank(literal) && (!ph.seeded[literal] || moved[literal])
 	}
 	stored := map[string]bool{}
-	for _, text := range strings.Split(ph.messages, "\n") { // the row in an outbox may be gone by now
+	for _, text := range strings.Split(ph.messages, "\n") {
+		// Search the test's messages too, since an outbox row with the ID may have been deleted by
+		// now.
 		snap = append(slices.Clip(snap), Entry{Row: flatten("id", []byte(text))})
 	}
 	for _, e := range snap {
@@ -64,7 +70,8 @@ func (ph *Placeholders) hasID(message splitEntry, snap Snapshot) bool {
 	return false
 }
 
-// transitions returns the IDs of the seed's rows that r has changed in more than amounts and times, and those of the rows that it has created.
+// transitions returns the IDs, as JSON literals, of the rows that snap creates, and of the existing
+// rows in which snap changes something other than numbers and times, such as a status.
 func transitions(snap Snapshot) map[string]bool {
 	ids := map[string]bool{}
 	added, removed := subtract(snap, nil)
@@ -87,8 +94,10 @@ func transitions(snap Snapshot) map[string]bool {
 	return ids
 }
 
-// identifiesEntity reports whether another message of r has the same value in a field, and differs from e only in its amounts. A receiver
-// could tell the two by a type, a time or a version, but not by those.
+// identifiesEntity reports whether the field called name in the message e identifies an entity, and
+// not the message. That is so if another message in snap has the same value in that field, and
+// differs from e only in amounts. A consumer could tell two messages apart by a type, a time or a
+// version, but an amount does not tell it which message is a duplicate.
 func identifiesEntity(e Entry, name string, snap Snapshot) bool {
 	return slices.ContainsFunc(snap, func(other Entry) bool {
 		isOther, isDistinct := false, false
@@ -103,7 +112,9 @@ func identifiesEntity(e Entry, name string, snap Snapshot) bool {
 	})
 }
 
-// Reordered returns a difference for each topic on which got has the first copies of two messages about one entity in another order than want.
+// Reordered returns a difference for each topic on which got has two messages about the same entity
+// in another order than want has them. Only the first occurrence of each message counts, so a late
+// duplicate is not out of order.
 func (ph *Placeholders) Reordered(want, got Snapshot) []Difference {
 	isAny := func(_, _ Row) bool { return true }
 	agree := func(want, got Snapshot) bool { return len(ph.diff(want, got))+len(ph.reordered(want, got, isAny)) == 0 }
@@ -113,6 +124,9 @@ func (ph *Placeholders) Reordered(want, got Snapshot) []Difference {
 	return ph.reordered(want.unfolded(), got.unfolded(), ph.isSameEntity)
 }
 
+// reordered implements [Placeholders.Reordered], with isSameEntity deciding whether two messages
+// must stay in order. It skips a message that does not occur exactly once in want, and topics that
+// were passed to [Placeholders.Unorder].
 func (ph *Placeholders) reordered(want, got Snapshot, isSameEntity func(a, b Row) bool) (list []Difference) {
 	a, b := ph.split(want), ph.split(got)
 	matchTimes(a, b)
@@ -150,7 +164,9 @@ func (ph *Placeholders) reordered(want, got Snapshot, isSameEntity func(a, b Row
 	return list
 }
 
-// isSameEntity reports whether two messages have the same key. Those without one must share an ID, or a text of the test's messages.
+// isSameEntity reports whether the messages a and b are about the same entity, and so must stay in
+// order. If either has a key, the keys must be equal. Otherwise the two must have the same value in
+// a field that holds an ID, or that holds a text from the messages that the test has sent.
 func (ph *Placeholders) isSameEntity(a, b Row) bool {
 	keyOf := func(r Row) string { return cmp.Or(r[keyField], r["key"], r["Key"]) }
 	if !isBlank(keyOf(a)) || !isBlank(keyOf(b)) {
@@ -166,7 +182,8 @@ func (ph *Placeholders) isSameEntity(a, b Row) bool {
 	return false
 }
 
-// Unorder records that the messages of a topic have no fixed order.
+// Unorder records that the messages of a topic have no fixed order, so that
+// [Placeholders.Reordered] skips the topic. The source includes [TopicPrefix].
 func (ph *Placeholders) Unorder(source string) {
 	ph.mu.Lock()
 	defer ph.mu.Unlock()

@@ -10,60 +10,92 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/words"
 )
 
-// This file splits a value into the parts that are compared exactly, and those that are masked.
+// This file splits a value into parts. Some parts are compared exactly, and the others, such as
+// generated IDs and readings of the clock, are replaced by placeholders.
 
+// uuidForm is the regular expression for a UUID in upper or lower case.
 const uuidForm = `(?i:[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})`
 
 var (
-	uuidPattern  = regexp.MustCompile(uuidForm)
+	// uuidPattern matches a UUID in upper or lower case.
+	uuidPattern = regexp.MustCompile(uuidForm)
+	// tokenPattern matches a UUID, or a time in any format that [parseTimestamp] can read.
 	tokenPattern = regexp.MustCompile(uuidForm + "|" + dateForm + "|" + unixForm + "|" + compactForm)
-	// A word is as long as a token in base64 or a time of day can be. Other scripts have words of their own, apart from the signs of [readable].
-	wordPattern   = regexp.MustCompile(`\d+(?:[:.]\d+)+\b|[\w+/-]+|[^\x00-\x7f\x{2800}-\x{28ff}]+`)
+	// wordPattern matches a word of a value, the unit in which generated text is recognized. A
+	// whole base64 token or a time of day is one word. A run of non-ASCII characters is a word too,
+	// except for the Braille characters that [readable] uses for binary data.
+	wordPattern = regexp.MustCompile(`\d+(?:[:.]\d+)+\b|[\w+/-]+|[^\x00-\x7f\x{2800}-\x{28ff}]+`)
+	// serialPattern matches four or more digits, which may be a serial number inside a word.
 	serialPattern = regexp.MustCompile(`\d{4,}`)
-	// The salt and the hash of bcrypt have dots in random places, and yet are one word.
+	// bcryptPattern matches a bcrypt password hash. Its groups are the fixed prefix, and the salt
+	// with the hash. The second group has dots in random places, but must be treated as one word.
 	bcryptPattern = regexp.MustCompile(`^(\$2[abxy]?\$\d\d\$)([./A-Za-z0-9]{53})$`)
 )
 
-// A partKind says how a part is compared.
+// A partKind says whether a piece of a value is compared exactly or is replaced by a placeholder.
+// The kinds from clockTime on differ between runs, and get placeholders.
 type partKind int
 
 const (
-	plain     partKind = iota
-	givenUUID          // it is in the seed, a message or each undisturbed run
-	fixedTime          // a time that does not move with the clock
+	// plain is ordinary text, which is compared exactly.
+	plain partKind = iota
+	// givenUUID is a UUID that the service did not generate: it is in the initial database, in one
+	// of the test's messages, or in every fault-free run.
+	givenUUID
+	// fixedTime is a time that does not depend on when the run takes place.
+	fixedTime
 
-	clockTime // a time that does
-	generated // an ID, or other text that differs between undisturbed runs
-	amount    // a number that differs a little between them
+	// clockTime is a time that is computed from the clock, such as now or 30 days from now.
+	clockTime
+	// generated is a generated ID, or any other text that differs between fault-free runs.
+	generated
+	// amount is a number that differs slightly between fault-free runs, such as a fee that grows by
+	// the second.
+	amount
 )
 
-// A part is a piece of a value. Its mask, if it has one, stands for it.
+// A part is a piece of a field's value, such as a UUID, a time, or the text between them.
 type part struct {
-	kind        partKind
-	text        string
+	// kind says whether the part is plain text, an ID, a time or an amount.
+	kind partKind
+	// text is the part as it appears in the value.
+	text string
+	// placeholder replaces text in comparisons, such as "<now>". If it is empty, text is compared.
 	placeholder string
 
-	// For a generated one, isWhole reports whether it is all of its value, and hasOrigin whether any field has it so.
-	isWhole   bool
+	// isWhole is true if the part is the entire value of its field.
+	isWhole bool
+	// hasOrigin is true for a generated ID that is the entire value of at least one field in the
+	// snapshot, and does not only occur inside longer texts.
 	hasOrigin bool
 
-	// A time has these. Its run may have moved it back by one of the shifts.
+	// timestamp is the parsed time, if the part is a time.
 	timestamp
+	// offsets is the range of offsets that a time can have from the clock of its run.
 	offsets interval
-	shifts  []time.Duration
-	// isEarly reports whether it may have been read before its run.
+	// shifts lists each amount by which the test may have shifted this time into the past to
+	// simulate waiting, starting with 0. It is nil once the actual shift is known.
+	shifts []time.Duration
+	// isEarly is true for a time that may have been read from the clock before its run began, for
+	// example when the test built its messages.
 	isEarly bool
 }
 
+// isTime reports whether p is a time, either fixed or computed from the clock.
 func (p *part) isTime() bool { return p.kind == fixedTime || p.kind == clockTime }
 
-// A splitEntry is an entry with the parts of its values. It has none for a value that is only plain.
+// A splitEntry is an [Entry] whose values have been split into parts, such as IDs, times and plain
+// text.
 type splitEntry struct {
+	// Entry is the entry with its original values.
 	Entry
+	// parts maps a field's name to the parts of its value. A field that is only plain text is
+	// absent.
 	parts map[string][]part
 }
 
-// each calls f for each part, with the name of its source and field.
+// each calls f for each part of each value of r. The argument field joins the entry's source and
+// the field's name, as in "orders.id".
 func (r splitEntry) each(f func(field string, p *part)) {
 	for name, parts := range r.parts {
 		for i := range parts {
@@ -72,7 +104,9 @@ func (r splitEntry) each(f func(field string, p *part)) {
 	}
 }
 
-// render returns the entries of rows, with the mask of each part that has one. A number with a mask becomes a string.
+// render joins the parts of each value in rows again, and returns the resulting snapshot. Each part
+// is replaced by the result of placeholderOf, unless that result is empty. A number that gets a
+// placeholder becomes a JSON string.
 func render(rows []splitEntry, placeholderOf func(*part) string) (snap Snapshot) {
 	for _, row := range rows {
 		snap = append(snap, Snapshot{row.Entry}.rewrite(func(e Entry, name string) string {
@@ -92,15 +126,18 @@ func render(rows []splitEntry, placeholderOf func(*part) string) (snap Snapshot)
 	return snap
 }
 
+// ownPlaceholder returns the placeholder that is stored in p. It is the usual argument of [render].
 func ownPlaceholder(p *part) string { return p.placeholder }
 
-// split returns the rows of r, without the headers that are not compared.
+// split splits each value in snap into parts, and gives each generated ID its placeholder. It drops
+// the message headers that are not known to be the same in every fault-free run.
 func (ph *Placeholders) split(snap Snapshot) []splitEntry {
 	ph.mu.RLock()
 	defer ph.mu.RUnlock()
 	return ph.splitLocked(snap)
 }
 
+// splitLocked is [Placeholders.split] for a caller that already holds ph.mu.
 func (ph *Placeholders) splitLocked(snap Snapshot) (rows []splitEntry) {
 	for _, e := range snap.Without(func(source, name string) bool {
 		return strings.HasPrefix(name, headerPrefix) && !ph.fields[source+"."+name].isStableHeader
@@ -121,6 +158,9 @@ func (ph *Placeholders) splitLocked(snap Snapshot) (rows []splitEntry) {
 	return rows
 }
 
+// partsOf splits a JSON literal into plain text, IDs, times and amounts, according to what ph has
+// learned about the literal's field. The clock c belongs to the run that produced the literal. The
+// caller must hold ph.mu.
 func (ph *Placeholders) partsOf(field, literal string, c Clock) (parts []part) {
 	f := ph.fields[field]
 	text := unquote(literal)
@@ -152,7 +192,9 @@ func (ph *Placeholders) partsOf(field, literal string, c Clock) (parts []part) {
 	return parts
 }
 
-// splitAt returns plain parts for the text between the matches of a pattern. If f returns nil for a match, that is plain too.
+// splitAt splits text at the matches of pattern. Each match becomes the parts that f returns for
+// it, and the text between matches becomes plain parts. If f returns nil, the match stays plain
+// text.
 func splitAt(pattern *regexp.Regexp, text string, f func(match string) []part) (parts []part) {
 	end := 0
 	for _, at := range pattern.FindAllStringIndex(text, -1) {
@@ -164,6 +206,7 @@ func splitAt(pattern *regexp.Regexp, text string, f func(match string) []part) (
 	return withPlain(parts, text[end:])
 }
 
+// withPlain appends text to parts as a plain part, unless text is empty.
 func withPlain(parts []part, text string) []part {
 	if text == "" {
 		return parts
@@ -171,7 +214,10 @@ func withPlain(parts []part, text string) []part {
 	return append(parts, part{text: text})
 }
 
-// splitTokens finds the UUIDs and times in the text of a literal. If that varies, a number which is not known as a time is none.
+// splitTokens splits text, which is the content of a field's JSON literal, into UUIDs, times, and
+// the plain text between them. The flag varies says that the field holds generated text. A number
+// that only looks like a time then stays plain text, unless it follows the clock or is the same in
+// all fault-free runs.
 func (ph *Placeholders) splitTokens(field, literal, text string, c Clock, varies bool) []part {
 	if !strings.ContainsAny(text, "0123456789") {
 		return withPlain(nil, text)
@@ -189,7 +235,9 @@ func (ph *Placeholders) splitTokens(field, literal, text string, c Clock, varies
 		}
 		p := ph.timePart(field, token, at, max(ph.seen[fieldText{field, token}], ph.seen[fieldText{field, literal}]), c)
 		switch isNamed := words.EntityID.MatchString(field) || token != text && !strings.Contains(text, " "); {
-		case p.kind == clockTime && at.form != "" && at.form != "s" && isNamed: // an ID is made of the clock
+		case p.kind == clockTime && at.form != "" && at.form != "s" && isNamed:
+			// The service has made an ID from the clock, such as "ORD-" and the Unix time in
+			// nanoseconds.
 			return []part{{kind: generated, text: token, timestamp: at}}
 		case varies && at.isNumber && p.kind == fixedTime && !ph.isStable(field, token):
 			return nil
@@ -198,18 +246,23 @@ func (ph *Placeholders) splitTokens(field, literal, text string, c Clock, varies
 	})
 }
 
+// isUUID reports whether text is exactly one UUID.
 func isUUID(text string) bool {
 	return len(text) == 36 && text[8] == '-' && uuidPattern.MatchString(text)
 }
 
-// timePart decides whether the clock explains a time, which the undisturbed runs have had as often as seen says.
+// timePart returns the part for a time in a field, and decides whether the time is fixed or was
+// computed from the clock c of its run. The argument at is the parsed form of text, and seen says
+// how many of the fault-free runs had the same text in that field.
 func (ph *Placeholders) timePart(field, text string, at timestamp, seen frequency, c Clock) part {
 	p := part{kind: fixedTime, text: text, timestamp: at, offsets: at.offsets(c.Began, c.Ended), shifts: c.shifts()}
 	p.isEarly = seen >= formerly
 	if p.isEarly {
 		p.offsets = at.offsets(c.Epoch, c.Ended)
 	}
-	if seen == always && (at.unit == 0 || ph.given[at.at.UTC().String()]) { // two readings would not share a fraction
+	if seen == always && (at.unit == 0 || ph.given[at.at.UTC().String()]) {
+		// The time is fixed: it comes from the test's messages, or all runs have the same fraction
+		// of a second, which two readings of the clock would not.
 		return p
 	}
 	for _, by := range p.shifts {
@@ -226,7 +279,10 @@ func (ph *Placeholders) timePart(field, text string, at timestamp, seen frequenc
 	return p
 }
 
-// splitWord masks as little of a word as it takes for the rest to be in each undisturbed run. It returns nil for a stable one.
+// splitWord splits a word of a field into a generated part and the plain text around it. It keeps
+// as plain the longest prefix and suffix that every fault-free run has, such as "tok_" in
+// "tok_k3j2h", or all but the serial numbers. It returns nil if every fault-free run has the whole
+// word.
 func (ph *Placeholders) splitWord(field, w string) []part {
 	switch {
 	case ph.isStable(field, w):
@@ -253,10 +309,12 @@ func (ph *Placeholders) splitWord(field, w string) []part {
 	return withPlain(append(withPlain(nil, w[:from]), part{kind: generated, text: w[from:to]}), w[to:])
 }
 
-// withoutSerials returns a word without its serial numbers.
+// withoutSerials replaces each run of four or more digits in w by "#", so "INV001001" becomes
+// "INV#".
 func withoutSerials(w string) string { return serialPattern.ReplaceAllString(w, "#") }
 
-// separators returns the positions at which a prefix of a word may end, or a suffix begin.
+// separators returns the indices of the characters _, +, / and - inside the word w, apart from its
+// first and last character. A constant prefix can end at such an index, or a constant suffix begin.
 func separators(w string) (at []int) {
 	for i := 1; i < len(w)-1; i++ {
 		if strings.IndexByte("_+/-", w[i]) >= 0 {

@@ -13,67 +13,99 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/words"
 )
 
-// This file learns which values differ between undisturbed runs. Nothing else is masked,
-// apart from a UUID that none of them has, and a time within the run itself.
+// This file learns which values differ between fault-free runs. Only those values are replaced by
+// placeholders, along with any UUID that no fault-free run has, and any time that falls within its
+// own run.
 //
-// Two runs may agree by chance, as a clock in seconds does. So before a test reports
-// a difference, it learns from one more run, which is later than the disturbed one.
+// Two runs may agree on a value by chance, as two readings of a clock in seconds do. So before a
+// test reports a difference, it learns from one more fault-free run, which starts after the
+// scenario.
 
-// Placeholders knows which values are generated. It is safe for concurrent use.
+// Placeholders learns from fault-free runs which values a service generates anew in each run, such
+// as IDs and timestamps. It compares snapshots with those values replaced by placeholders. It is
+// safe for concurrent use.
 type Placeholders struct {
+	// messages is the text of the messages that the test sends, one message to a line.
 	messages string
-	// given holds the UUIDs of the seed and of the messages, and the times of the messages.
+	// given holds the values that the test supplies: the UUIDs in the initial database and in the
+	// test's messages, in lower case, and the times in the test's messages, formatted in UTC.
 	given map[string]bool
-	// seeded holds the literals of the seed.
+	// seeded holds every value in the initial database, as a JSON literal.
 	seeded map[string]bool
 
-	mu     sync.RWMutex
-	seen   map[fieldText]frequency
+	// mu guards the fields below.
+	mu sync.RWMutex
+	// seen says for each value of a field, and for each word in such a value, how many of the
+	// fault-free runs had it.
+	seen map[fieldText]frequency
+	// fields says for each field, such as "orders.id", how its values differ between fault-free
+	// runs.
 	fields map[string]fieldProfile
-	// fixed holds the times that no run has taken from its clock.
+	// fixed holds the times, in UTC, that no run has taken from its clock, such as a date of birth
+	// in the initial database.
 	fixed map[time.Time]bool
 	// unordered holds the topics whose messages have no fixed order.
 	unordered map[string]bool
-	// constants holds each word for which [Masks.isInert] has held since the last run was learned.
+	// constants caches the large values in which nothing needs a placeholder. Its keys have the
+	// type fieldText. [Placeholders.Learn] replaces the cache by an empty one.
 	constants *sync.Map
 }
 
-// A fieldText is a literal of a field, or a piece of one. The name of the field includes its source, and is empty for a UUID.
+// A fieldText is a value, or a piece of a value, together with the field in which it occurs.
 type fieldText struct {
+	// field is the source and the name of the field, such as "orders.status". It is empty for a
+	// text that has the same meaning in every field, such as a UUID.
 	field string
-	text  string
+	// text is the whole JSON literal of the field, or a piece of it such as a word.
+	text string
 }
 
-// A frequency says how many undisturbed runs have had a word.
+// A frequency says how many of the fault-free runs had a certain text in a certain field.
 type frequency int
 
 const (
+	// never means that no fault-free run had the text.
 	never frequency = iota
+	// sometimes means that only some fault-free runs had the text, from when it was first seen.
 	sometimes
-	formerly // all had it, until a later one did not
+	// formerly means that the first fault-free runs all had the text, but a later run did not.
+	formerly
+	// always means that every fault-free run so far had the text equally often.
 	always
 )
 
-// A fieldProfile says how the values of a field differ between undisturbed runs.
+// A fieldProfile says how the values of one field differ between fault-free runs.
 type fieldProfile struct {
-	// followsClock is set if its times follow the clock, and varies if it has generated words. isOpaque is set if those are bytes with nothing in common.
+	// followsClock is true if the field holds times that are computed from the clock.
 	followsClock bool
-	varies       bool
-	isOpaque     bool
-	amounts      []amountRange
-	// isStableHeader is set for a header in which nothing but a time differs. No other is compared.
+	// varies is true if the field holds generated text, such as a random token.
+	varies bool
+	// isOpaque is true if the field holds binary data that has nothing in common between runs. The
+	// whole value is then replaced by one placeholder.
+	isOpaque bool
+	// amounts holds the ranges within which the field's numbers count as equal, because they differ
+	// slightly between fault-free runs.
+	amounts []amountRange
+	// isStableHeader is true for a message header that is the same in all fault-free runs, apart
+	// from any time in it. Other headers, such as trace IDs, are not compared.
 	isStableHeader bool
 }
 
-// A amountRange holds the values of a number that depends a little on the clock, such as a fee by the second.
+// An amountRange holds the accepted values of a number that depends slightly on the clock, such as
+// a fee that grows by the second.
 type amountRange struct {
+	// lo is the lowest accepted value.
 	lo float64
+	// hi is the highest accepted value.
 	hi float64
 }
 
+// placeholder returns the text that replaces each number in the range, such as "<about 720.26>".
 func (s amountRange) placeholder() string { return fmt.Sprintf("<about %.6g>", (s.lo+s.hi)/2) }
 
-// NewPlaceholders returns masks that keep the values of the seed, and those in the text of the messages.
+// NewPlaceholders returns a Placeholders that has not yet learned from any run. The argument seed
+// holds the initial rows of each table, and messages is the text of the messages that the test
+// sends. A value from either of the two is not treated as generated.
 func NewPlaceholders(seed map[string][]string, messages string) *Placeholders {
 	ph := &Placeholders{
 		messages:  messages,
@@ -108,11 +140,14 @@ func NewPlaceholders(seed map[string][]string, messages string) *Placeholders {
 	return ph
 }
 
+// isStable reports whether every fault-free run so far had text in the given field, or the initial
+// database has it there. The caller must hold ph.mu.
 func (ph *Placeholders) isStable(field, text string) bool {
 	return ph.seen[fieldText{field, text}] == always
 }
 
-// FixedTimes returns the times after the given one that come from the seed or a message.
+// FixedTimes returns the times later than after that no run has taken from its clock, such as the
+// times in the initial database and in the test's messages. Their order is unspecified.
 func (ph *Placeholders) FixedTimes(after time.Time) (times []time.Time) {
 	ph.mu.RLock()
 	defer ph.mu.RUnlock()
@@ -124,14 +159,19 @@ func (ph *Placeholders) FixedTimes(after time.Time) (times []time.Time) {
 	return times
 }
 
-// A sample holds the literals that a field has had in one run, each with an entry that has it.
+// A sample holds the values that one field had in one run. It maps each JSON literal to its
+// occurrences.
 type sample map[string]occurrences
 
+// An occurrences value says how often a field had a certain value in one run.
 type occurrences struct {
+	// Entry is the first row or message that had the value.
 	Entry
+	// count is the number of rows or messages that had the value.
 	count int
 }
 
+// size returns the number of values in s, counting each repetition.
 func (s sample) size() (n int) {
 	for _, o := range s {
 		n += o.count
@@ -139,6 +179,8 @@ func (s sample) size() (n int) {
 	return n
 }
 
+// samplesOf collects the values of each field in the snapshots of one run. The keys of the result
+// join source and field, as in "orders.id".
 func samplesOf(snapshots []Snapshot) map[string]sample {
 	samples := map[string]sample{}
 	for _, e := range slices.Concat(snapshots...).unfolded() {
@@ -158,15 +200,16 @@ func samplesOf(snapshots []Snapshot) map[string]sample {
 	return samples
 }
 
-// without returns the literals of s that other has less often, in order.
+// without returns the sorted values that occur more often in s than in other.
 func (s sample) without(other sample) []string {
 	return slices.DeleteFunc(sortedKeys(s), func(literal string) bool {
 		return other[literal].count >= s[literal].count
 	})
 }
 
-// Learn compares the results of the first undisturbed run with those of another, after each message.
-// If they still differ afterwards, the code is not repeatable.
+// Learn finds generated values by comparing two fault-free runs. The slices first and other hold
+// the snapshots of the first run and of another run, one after each message. If [Placeholders.Diff]
+// still finds a difference between the two runs afterwards, the service is not deterministic.
 func (ph *Placeholders) Learn(first, other []Snapshot) {
 	a, b := samplesOf(first), samplesOf(other)
 	ph.mu.Lock()
@@ -187,7 +230,9 @@ func (ph *Placeholders) Learn(first, other []Snapshot) {
 			}
 			f.isStableHeader = (f.isStableHeader || !isKnown) && len(differing) == 0 &&
 				!slices.ContainsFunc(sortedKeys(a[field]), hasNewID)
-		case a[field].size() == b[field].size(): // the values of a missing row are not generated
+		case a[field].size() == b[field].size():
+			// Learn only if both runs have equally many values. Otherwise a row is missing from one
+			// run, and that does not make its values generated.
 			f.learn(differing, a[field], b[field])
 		}
 		ph.fields[field] = f
@@ -202,7 +247,9 @@ func (ph *Placeholders) Learn(first, other []Snapshot) {
 	}
 }
 
-// vocabulary counts the words of a run. It splits only the fields in which the other run differs.
+// vocabulary counts how many values of each field in one run contain each text: a whole value, a
+// UUID, a time, a word, or a prefix or suffix of a word. To save time, it splits a field's values
+// into words only if they differ from the field's values in the run other.
 func vocabulary(samples, other map[string]sample) map[fieldText]int {
 	all := map[fieldText]int{}
 	for field, s := range samples {
@@ -232,7 +279,9 @@ func vocabulary(samples, other map[string]sample) map[fieldText]int {
 	return all
 }
 
-// count takes a word for shared if as many values have it in both runs. A clock may tick between two rows of one run, and not of the other.
+// count updates ph.seen from the counts of the texts in two fault-free runs. The runs share a text
+// only if equally many values contain it in both. That the text occurs in both is not enough, since
+// a clock may tick between two rows in one run and not in the other.
 func (ph *Placeholders) count(a, b map[fieldText]int) {
 	for _, side := range []map[fieldText]int{a, b} {
 		for w := range side {
@@ -248,7 +297,9 @@ func (ph *Placeholders) count(a, b map[fieldText]int) {
 	}
 }
 
-// timesFollowClock reports whether two runs have different times in a field. A number counts only if it has kept its offset from the clock.
+// timesFollowClock reports whether a field holds times that are computed from the clock, given its
+// values a and b in two fault-free runs. That is so if the runs have different times. A number that
+// looks like a Unix time counts only if it has the same offset from the clock in both runs.
 func timesFollowClock(a, b sample) bool {
 	var numbers [2][]interval
 	for side, s := range []sample{a, b} {
@@ -264,7 +315,8 @@ func timesFollowClock(a, b sample) bool {
 				}
 				if t, ok := parseTimestamp(token); ok && !t.isNumber {
 					return true
-				} else if c := s[literal].Clock; ok && t.at.Sub(c.Ended).Abs() < 400*day { // a snowflake ID grows too, but is years away
+				} else if c := s[literal].Clock; ok && t.at.Sub(c.Ended).Abs() < 400*day {
+					// A snowflake ID grows with the clock too, but read as a time it is years away.
 					numbers[side] = append(numbers[side], t.offsets(c.Epoch, c.Ended))
 				}
 			}
@@ -273,7 +325,8 @@ func timesFollowClock(a, b sample) bool {
 	return slices.ContainsFunc(numbers[0], func(x interval) bool { return slices.ContainsFunc(numbers[1], x.overlaps) })
 }
 
-// hasNewWord reports whether a literal that only one run has differs in more than its UUIDs and times.
+// hasNewWord reports whether a JSON literal, which only one fault-free run had in the field, is
+// binary or has a word that not all runs had. UUIDs and times do not count as words.
 func (ph *Placeholders) hasNewWord(field, literal string, c Clock) bool {
 	text := unquote(literal)
 	if bytesOf(text) != nil {
@@ -285,9 +338,14 @@ func (ph *Placeholders) hasNewWord(field, literal string, c Clock) bool {
 	})
 }
 
+// numberPattern matches a JSON literal that may be an amount: a number, a decimal fraction in a
+// string, or a string of up to three digits. A longer string of digits is more likely an ID.
 var numberPattern = regexp.MustCompile(`^(?:-?\d+(?:\.\d+)?|"-?\d+\.\d+"|"\d{1,3}")$`)
 
-// learn explains the given literals, which the sample a of a field has, and b lacks.
+// learn updates the profile of a field to explain why literals occur in the field's values a from
+// one fault-free run, but not in its values b from another. Each literal may be binary data, an
+// amount or generated text. A plain word such as "paid" is left unexplained, because it shows a
+// different decision of the service and not a generated ID.
 func (f *fieldProfile) learn(literals []string, a, b sample) {
 	var amounts []float64
 	for _, literal := range literals {
@@ -318,16 +376,23 @@ func (f *fieldProfile) learn(literals []string, a, b sample) {
 	}
 }
 
+// valueOf returns the number in a JSON literal, which may be quoted, or 0 if the literal is no
+// number.
 func valueOf(literal string) float64 {
 	n, _ := strconv.ParseFloat(unquote(literal), 64)
 	return n
 }
 
-// SequenceOffset is how far ahead of the first undisturbed run the sequences of the others are.
+// SequenceOffset is how far the database sequences of later fault-free runs are set ahead of the
+// sequences of the first run. The offset makes each ID from a sequence differ between the runs, so
+// that it is recognized as generated.
 const SequenceOffset = 500
 
-// isID reports whether a number that differs between runs is an ID. A small one or one with a
-// fraction is not, and neither is one that replaces a number of the seed, unless a sequence has made it.
+// isID reports whether a number that differs between two fault-free runs is a generated ID and not
+// an amount. The number is among a field's values a from one run, and b holds the values from the
+// other. It is an ID if b has it plus [SequenceOffset], or if it is an integer beyond 32 bits. Any
+// other integer of at least 1000 is an ID unless it replaces a number of the initial database, as a
+// balance does.
 func isID(literal string, a, b sample) bool {
 	n := math.Abs(valueOf(literal))
 	_, isSerial := b[fmt.Sprint(int64(n)+SequenceOffset)]
@@ -337,7 +402,8 @@ func isID(literal string, a, b sample) bool {
 	return n >= 1000 && !strings.Contains(literal, ".") && len(a.replaced()) == 0
 }
 
-// replaced returns the numbers in the rows of the seed that the run has changed.
+// replaced returns the numbers in s that belong to rows of the initial database which the run has
+// updated or deleted.
 func (s sample) replaced() (numbers []float64) {
 	for literal, e := range s {
 		if e.IsRemoved && numberPattern.MatchString(literal) {
@@ -347,8 +413,10 @@ func (s sample) replaced() (numbers []float64) {
 	return numbers
 }
 
-// addAmount takes x and y for the same amount, if they differ much less than x does from what was there before.
-// To apply or to lose the change then leads far outside their spread.
+// addAmount records that x and y, a field's values in two fault-free runs, count as the same
+// amount. It does nothing unless they differ by at most a tenth of the distance from x to zero and
+// to every other value in s, which includes the field's previous value. An update that is lost or
+// applied twice then lands far outside the accepted range.
 func (f *fieldProfile) addAmount(x, y float64, s sample) {
 	width := math.Abs(x - y)
 	change := math.Abs(x)

@@ -10,20 +10,25 @@ import (
 	"time"
 )
 
-// start is that of the first run. The second comes after ten seconds, and the disturbed one after twenty.
+// start is when the first fault-free run of these tests begins. The second fault-free run begins 10
+// seconds after start, and the run with a fault 20 seconds after start.
 var start = time.Date(2027, 1, 5, 10, 0, 7, 0, time.UTC)
 
+// clockAt returns the clock of a run that lasts one second from began.
 func clockAt(began time.Time) Clock {
 	return Clock{Epoch: began.Add(-time.Minute), Began: began, Ended: began.Add(time.Second)}
 }
 
+// clockOf returns the clock of the run with the given index. Runs begin ten seconds apart.
 func clockOf(run int) Clock {
 	c := clockAt(start.Add(time.Duration(run) * 10 * time.Second))
 	c.Epoch = start.Add(-time.Minute)
 	return c
 }
 
-// compare learns from two undisturbed results, and names the differences of a third.
+// compare learns placeholders from the final states first and second of two fault-free runs, and
+// returns the names of the differences between first and got. It returns "cannot tell" if the two
+// fault-free runs still differ. The timestamps in got may have been moved back by the shifts.
 func compare(seed map[string][]string, messages string, first, second, got Snapshot, shifts ...time.Duration) string {
 	ph := NewPlaceholders(seed, messages)
 	first, second = first.At(clockOf(0)), second.At(clockOf(1))
@@ -36,13 +41,15 @@ func compare(seed map[string][]string, messages string, first, second, got Snaps
 	return names(append(ph.Diff(first, got.At(c)), ph.Reordered(first, got.At(c))...))
 }
 
+// id returns the n-th of a series of UUIDs, as a JSON string.
 func id(n int) string { return fmt.Sprintf(`"%08d-0000-4000-8000-000000000000"`, n) }
 
-// at returns a time that a run has read, plus an offset.
+// at returns, as a JSON string, a reading of the clock during the given run, plus the offset d.
 func at(run int, d time.Duration) string {
 	return `"` + clockOf(run).Began.Add(d+time.Millisecond).Format(time.RFC3339Nano) + `"`
 }
 
+// one returns a snapshot with one row in the table t, whose field v has the given JSON value.
 func one(value string) Snapshot { return of(`t {"k": 1, "v": ` + value + "}") }
 
 func TestValues(t *testing.T) {
@@ -130,7 +137,8 @@ func TestShiftedTimes(t *testing.T) {
 func TestRows(t *testing.T) {
 	text := func(id int, v string) Snapshot { return of(fmt.Sprintf(`t {"id": %d, "v": %q}`, id, v)) }
 	balance := func(n string) Snapshot { return of(`-t {"k": 1, "v": 9000}`, `t {"k": 1, "v": `+n+"}") }
-	// family has two orders with the given names, and a line for each of the two orders that follow.
+	// withLines returns two orders, for the customers a and b, and two order lines. The arguments
+	// first and second say to which order, 1 or 2, each line belongs.
 	withLines := func(run int, a, b string, first, second int) Snapshot {
 		return of(`orders {"id": `+id(run+1)+`, "who": "`+a+`"}`, `orders {"id": `+id(run+2)+`, "who": "`+b+`"}`,
 			`lines {"n": 1, "order": `+id(run+first)+"}", `lines {"n": 2, "order": `+id(run+second)+"}")
@@ -201,7 +209,9 @@ func TestRows(t *testing.T) {
 	}
 }
 
-// TestRandomValues checks that no generated value is a difference by chance. As a test does, it learns once more before it reports one.
+// TestRandomValues checks that random tokens of many formats are never reported as a difference.
+// Like the engine, it learns from one more fault-free run before it accepts that there is a
+// difference.
 func TestRandomValues(t *testing.T) {
 	random := rand.New(rand.NewSource(1))
 	bytes := func(n int) []byte { b := make([]byte, n); random.Read(b); return b }

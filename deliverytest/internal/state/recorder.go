@@ -9,22 +9,28 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/words"
 )
 
-// This file turns a result into a recorded file, and compares it with one.
+// This file turns a final state into a golden file, and compares a final state with a golden file.
 //
-// A file must hold in each later run of the test, whose messages and seed may have new UUIDs and times. So a
-// UUID is named after its place in those. Whether a date follows the calendar does not show within a test,
-// so the file has the date and the time of its recording, and either reading may match; see calendar.go.
+// A golden file must match every later execution of the test, whose messages and initial database
+// may have new UUIDs and times. So such a UUID is named after its position in the messages or in
+// the database. One execution cannot show whether a date follows the calendar. So the file stores
+// both the date and the time at which it was written, and the date may either stay or move; see
+// calendar.go.
 
-// A Recorder knows what a file says about one test.
+// A Recorder creates the golden file of one test, and compares a final state with that file.
 type Recorder struct {
+	// Placeholders knows which values the service generates anew in each run.
 	*Placeholders
-	Seed    map[string][]string
+	// Seed holds the initial rows of each table, as JSON, in the order of their insertion.
+	Seed map[string][]string
+	// Ignored selects the tables, topics and fields that the test leaves out of comparisons.
 	Ignored Filter
-	// Hide, if set, replaces the secrets in a text.
+	// Hide returns a text with its secrets replaced. If Hide is nil, nothing is hidden.
 	Hide func(string) string
 }
 
-// withoutSecrets returns r without secrets. Its masks must be in place, since a generated ID may look like one.
+// withoutSecrets applies rec.Hide to each string value in snap. Generated IDs must already have
+// been replaced by placeholders, because an ID can look like a secret.
 func (rec Recorder) withoutSecrets(snap Snapshot) Snapshot {
 	if rec.Hide == nil {
 		return snap
@@ -37,7 +43,7 @@ func (rec Recorder) withoutSecrets(snap Snapshot) Snapshot {
 	})
 }
 
-// Record returns the file for r.
+// Record returns the golden file for snap, the final state of a fault-free run.
 func (rec Recorder) Record(snap Snapshot) *GoldenFile {
 	rows := rec.split(snap.unfolded().Without(rec.Ignored))
 	matchTimes(rows, nil)
@@ -55,7 +61,8 @@ func (rec Recorder) Record(snap Snapshot) *GoldenFile {
 	})))}
 	if len(snap) > 0 {
 		f.recorded = snap[0].Clock
-		f.recorded.Ended = f.recorded.Ended.Add(time.Second) // the file has no fraction
+		// Round the end up, because the file stores whole seconds.
+		f.recorded.Ended = f.recorded.Ended.Add(time.Second)
 	}
 	changed := f.entries.Sources()
 	f.unchanged = slices.DeleteFunc(sortedKeys(rec.Seed), func(table string) bool {
@@ -64,9 +71,12 @@ func (rec Recorder) Record(snap Snapshot) *GoldenFile {
 	return f
 }
 
+// anyAmount is the placeholder in a golden file for a number that differs slightly between runs.
 const anyAmount = "<varies>"
 
-// collapse sorts the entries of r, and leaves out the old version of each row that was updated. It numbers the IDs in that order.
+// collapse puts snap into the canonical form of a golden file. It sorts the entries, leaves out the
+// old version of each updated row, and numbers the placeholders of generated IDs in the sorted
+// order.
 func collapse(snap Snapshot) Snapshot {
 	added, removed := subtract(snap, nil)
 	hashes := map[entryKey]string{}
@@ -93,7 +103,9 @@ func collapse(snap Snapshot) Snapshot {
 	})
 }
 
-// uuidNames returns the names of the given UUIDs in rows, the best first: their number in the messages, and their fields in the seed.
+// uuidNames returns the placeholders that can stand for each random UUID in rows that the test has
+// supplied, with the preferred placeholder first. A UUID is named after its position in the test's
+// messages, as in <UUID 1>, or in the initial database, as in <shops.id of row 1>.
 func (rec Recorder) uuidNames(rows []splitEntry) map[string][]string {
 	names, spellings := map[string][]string{}, map[string][]string{}
 	for _, r := range rows {
@@ -122,10 +134,12 @@ func (rec Recorder) uuidNames(rows []splitEntry) map[string][]string {
 	return names
 }
 
-// isRandom reports whether a UUID has the variant that each generator sets.
+// isRandom reports whether a UUID has the variant bits that every UUID generator sets. A UUID
+// without them, such as one of all zeros, was written by hand and is the same in each execution.
 func isRandom(id string) bool { return strings.ContainsRune("89abAB", rune(id[19])) }
 
-// messageUUIDs returns those of the messages, in the order in which they first occur.
+// messageUUIDs returns the distinct UUIDs in the test's messages, in lower case and in the order of
+// their first occurrence.
 func (ph *Placeholders) messageUUIDs() (ids []string) {
 	for _, id := range uuidPattern.FindAllString(strings.ToLower(ph.messages), -1) {
 		if !slices.Contains(ids, id) {
@@ -135,7 +149,9 @@ func (ph *Placeholders) messageUUIDs() (ids []string) {
 	return ids
 }
 
-// eachSeedUUID calls f for each UUID in the seed, whose rows are in the order of their insertion.
+// eachSeedUUID calls f for each field of the initial database that contains a UUID. It passes the
+// field's first UUID in lower case, and the number of the row, counted from 1 in the order of
+// insertion.
 func (rec Recorder) eachSeedUUID(f func(id, table, field string, row int)) {
 	for _, table := range sortedKeys(rec.Seed) {
 		for i, text := range rec.Seed[table] {
@@ -152,7 +168,8 @@ func (rec Recorder) eachSeedUUID(f func(id, table, field string, row int)) {
 	}
 }
 
-// Diff returns what keeps r from being the result in f. It leaves out what f does not know.
+// Diff returns the differences between the golden file f and the final state snap. It leaves out
+// tables, columns and message headers that did not exist when f was written.
 func (rec Recorder) Diff(f *GoldenFile, snap Snapshot) []Difference {
 	if len(snap) == 0 {
 		return diff(f.entries.Without(rec.Ignored), nil, nil)
@@ -169,7 +186,9 @@ func (rec Recorder) Diff(f *GoldenFile, snap Snapshot) []Difference {
 	stored, got := translate(snap)
 	got = collapse(got)
 
-	// If a row has changed only in a field that is ignored since the recording, the file has it as it is in the seed.
+	// The test may have started to ignore a field after the file was written. A row in which only
+	// that field changes is then absent from snap, but the file still lists the row, with the
+	// values of the initial database. Such a row is not missing.
 	missing, _ := subtract(withoutNumbers(stored), withoutNumbers(got))
 	touched := map[string][]string{}
 	for _, e := range missing {
@@ -187,7 +206,10 @@ func (rec Recorder) Diff(f *GoldenFile, snap Snapshot) []Difference {
 	return diff(stored, got, nil)
 }
 
-// translate returns the entries want of f, and r with the masks and the times that f has for its values.
+// translate makes the final state snap, whose run had the given clock, comparable with want, the
+// entries of the golden file f. In got, each value of snap that matches the file is spelled as the
+// file spells it. In both results, UUIDs and dates that may change between executions are replaced
+// by placeholders.
 func (rec Recorder) translate(f *GoldenFile, want, snap Snapshot, clock Clock) (stored, got Snapshot) {
 	rows := rec.split(snap)
 	byField := samplesOf([]Snapshot{want})
@@ -236,16 +258,21 @@ func (rec Recorder) translate(f *GoldenFile, want, snap Snapshot, clock Clock) (
 	}), got
 }
 
-// anyUUID stands for one that has no place, and that only the file or only the present run has.
+// anyUUID is the placeholder for a UUID that the test has supplied, but that cannot be named after
+// a position in the test's messages or initial database. It is used if only the golden file or only
+// the current run has the UUID.
 const anyUUID = "<UUID>"
 
-// mayBeNew reports whether the next execution of the test may have another UUID in place of id. One that is derived from a name changes only with that.
+// mayBeNew reports whether the next execution of the test may have another UUID in place of id. A
+// UUID of version 3 or 5 is a hash of a name, so it is expected to change only if the test's
+// messages contain UUIDs from which it could be derived.
 func (rec Recorder) mayBeNew(id string) bool {
 	isDerived := id[14] == '3' || id[14] == '5'
 	return isRandom(id) && (!isDerived || len(rec.messageUUIDs()) > 0)
 }
 
-// IsIdentity reports whether d is about a key or an ID, by which a service or its consumers may find duplicates.
+// IsIdentity reports whether d is about a message key, an ID or an inbox table. A service or its
+// consumers may rely on these to detect duplicates.
 func (d Difference) IsIdentity() bool {
 	return d.Field == keyField || words.MessageID.MatchString(d.Field) ||
 		words.EntityID.MatchString(d.Field) || IsInbox(d.Source)

@@ -7,15 +7,23 @@ import (
 	"time"
 )
 
-// An execution is one of a test, whose two undisturbed runs give the results of runs.
+// An execution simulates running a user's test once, with two fault-free runs, to write or to check
+// a golden file.
 type execution struct {
-	at       time.Time
-	seed     map[string][]string
+	// at is when the first fault-free run begins.
+	at time.Time
+	// seed holds the initial rows of each table, as JSON.
+	seed map[string][]string
+	// messages is the text of the messages that the simulated test sends.
 	messages string
-	ignored  []string
-	runs     func(run int, now time.Time) Snapshot
+	// ignored holds the patterns of the simulated test's Ignore list.
+	ignored []string
+	// runs returns the final state of fault-free run 0 or 1, which begins at the time now.
+	runs func(run int, now time.Time) Snapshot
 }
 
+// recorder returns a Recorder that has learned from both fault-free runs of e, and the final state
+// of the first run.
 func (e execution) recorder() (Recorder, Snapshot) {
 	later := e.at.Add(3 * time.Second)
 	ph := NewPlaceholders(e.seed, e.messages)
@@ -24,12 +32,14 @@ func (e execution) recorder() (Recorder, Snapshot) {
 	return Recorder{ph, e.seed, Patterns(e.ignored), nil}, first
 }
 
+// record returns the content of the golden file that e writes.
 func (e execution) record() string {
 	rec, snap := e.recorder()
 	return string(rec.Record(snap).Encode())
 }
 
-// check names the differences from a file.
+// check returns the names of the differences between the final state of e and the golden file with
+// the given content.
 func (e execution) check(t *testing.T, file string) string {
 	t.Helper()
 	f, err := Decode("file", []byte(file))
@@ -40,11 +50,15 @@ func (e execution) check(t *testing.T, file string) string {
 	return names(rec.Diff(f, snap))
 }
 
+// constant returns a value for execution.runs that gives every run the same final state, which [of]
+// builds from lines.
 func constant(lines ...string) func(int, time.Time) Snapshot {
 	return func(int, time.Time) Snapshot { return of(lines...) }
 }
 
-// TestGoldenFileHolds checks that a file holds on later days and in other zones, and that it shows an edit on each.
+// TestGoldenFileHolds checks that a golden file with a date or a time still matches on later days
+// and in another time zone, and that it still detects a change to how the service computes the
+// value.
 func TestGoldenFileHolds(t *testing.T) {
 	type f = func(now time.Time) string
 	format := func(layout string, years, months, days int) f {
@@ -154,7 +168,8 @@ func TestGoldenFileShowsEdits(t *testing.T) {
 	}
 }
 
-// everyPlaceholder is a result with a value for each mask.
+// everyPlaceholder is a simulated test whose final state has a value for each kind of placeholder
+// that a golden file can contain.
 var everyPlaceholder = execution{
 	at: start, messages: id(7), seed: map[string][]string{"shops": {`{"id": ` + id(8) + "}"}, "t": nil},
 	runs: func(run int, now time.Time) Snapshot {

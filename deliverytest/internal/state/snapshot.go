@@ -1,4 +1,15 @@
-// Package state holds what a run has stored and sent, and compares that between runs.
+// Package state represents what a service has stored and sent during a test run, and compares that
+// between runs and with a golden file.
+//
+// A [Snapshot] is a list of entries: changed table rows, published messages, HTTP calls, and parts
+// of in-memory state. Each [Entry] names its source, such as the table "orders" or the topic
+// "publish:orders.placed". Its [Row] maps each field name to a literal, which is the JSON text of
+// the field's value. The seed is the content of the database at the start of a run.
+//
+// Some values differ even between fault-free runs, such as generated IDs and readings of the clock.
+// [Placeholders] learns which values those are, and replaces them by placeholders such as <new
+// orders.id> or <now+30d> before it compares two snapshots. A [Recorder] does the same for a
+// [GoldenFile].
 package state
 
 import (
@@ -14,38 +25,50 @@ import (
 	"unicode/utf8"
 )
 
-// These start the sources that are no tables.
+// These prefixes mark each [Entry] whose Source is not a database table.
 const (
+	// TopicPrefix starts the Source of a published message, as in "publish:orders.placed".
 	TopicPrefix = "publish:"
+	// StatePrefix starts the Source of a part of in-memory state, as in "state:cache".
 	StatePrefix = "state:"
-	CallPrefix  = "call:"
+	// CallPrefix starts the Source of an HTTP call, as in "call:POST mail.test/send".
+	CallPrefix = "call:"
 )
 
-// A Row maps each column to a JSON literal. A column that holds JSON is replaced by its
-// fields, with names such as "payload.items.0.sku", unless it is large; see large.go.
+// A Row holds the fields of a table row or a message. It maps each field name to a literal: the
+// JSON text of the value, such as `"paid"` or `450`. Nested JSON is flattened into fields with
+// names such as "payload.items.0.sku". Only a large object or array may stay one literal, for
+// speed.
 type Row map[string]string
 
-// An Entry is a row of a table, a message to a topic, or a part of a state.
+// An Entry is one effect of a run: a table row that was added or removed, a published message, an
+// HTTP call, or a part of in-memory state.
 type Entry struct {
+	// Source says where the entry is from. It is the name of a table, or a name that starts with
+	// [TopicPrefix], [CallPrefix] or [StatePrefix].
 	Source string
-	Row    Row
-	// IsRemoved reports whether the row was there at the start, and is not any longer.
-	// An update removes one row and adds another.
+	// Row holds the fields of the table row, message, call or state.
+	Row Row
+	// IsRemoved is true for a table row that existed at the start of the run and no longer exists.
+	// An update shows as one removed row and one added row.
 	IsRemoved bool
-	// Clock is that of its run, when the entry was read.
+	// Clock says when the entry's run began, and when the entry was read.
 	Clock Clock
 }
 
-// A Snapshot is the difference between the start of a run and a later moment. Its messages are in the order of their publishes.
+// A Snapshot lists all that a run has changed and sent from its start until some later moment. Its
+// messages are in the order in which they were published.
 type Snapshot []Entry
 
-// A Seed holds the rows that each table has at the start, as JSON.
+// A Seed is the content of the database at the start of a run. It maps the name of each table to
+// the table's rows, each as a JSON object.
 type Seed map[string][]string
 
-// Changes returns what leads from s to the given rows. It decodes only those that differ.
+// Changes compares the current rows of all tables with the seed s, and returns an entry for each
+// row that was added or removed. It decodes the JSON of only the rows that differ.
 func (s Seed) Changes(tables map[string][]string) (changes Snapshot) {
 	compare := func(table string) {
-		// Most rows keep their order, and need not be counted.
+		// Most rows are unchanged and still in the seed's order, so they need not be counted.
 		counts := map[string]int{}
 		now := tables[table]
 		for _, row := range s[table] {
@@ -79,7 +102,8 @@ func (s Seed) Changes(tables map[string][]string) (changes Snapshot) {
 	return changes
 }
 
-// Message returns the row for the body of a message.
+// Message returns the fields of a message body, which is either a []byte or any value that can be
+// encoded as JSON.
 func Message(body any) (Row, error) {
 	if raw, ok := body.([]byte); ok {
 		body = TextOf(raw)
@@ -88,13 +112,15 @@ func Message(body any) (Row, error) {
 	return rowForm{folds: true}.read("body", encoded), err
 }
 
-// Describe returns the text of a message of the test.
+// Describe formats a message that a test sends to the service, for use in reports. The text is JSON
+// if the message can be encoded, and otherwise has the %+v format of package fmt.
 func Describe(message any) string {
 	row, err := Message(message)
 	row = row.unfolded()
 	maps.DeleteFunc(row, func(name, _ string) bool { return strings.HasSuffix(name, encodingField) })
 	switch {
-	case err != nil, row["body"] == "{}": // it has a function, or no exported field
+	case err != nil, row["body"] == "{}":
+		// JSON cannot show a message that holds a function or has no exported field.
 		return fmt.Sprintf("%+v", message)
 	case len(row) == 1 && row["body"] != "":
 		return row["body"]
@@ -102,18 +128,26 @@ func Describe(message any) string {
 	return row.String()
 }
 
-// These name what is not in a body or a column: the parts of a message on a broker, and how the JSON in a field is encoded.
+// These are the names of the fields that the library adds to a [Row]. The parentheses set them
+// apart from columns and from the fields of a message body.
 const (
-	keyField      = "(key)"
-	idField       = "(id)"
-	headerPrefix  = "(header)."
+	// keyField is the name of the field that holds a message's key, such as a Kafka record key.
+	keyField = "(key)"
+	// idField is the name of the field that holds the ID that a message has outside its body.
+	idField = "(id)"
+	// headerPrefix starts the name of each field that holds a message header.
+	headerPrefix = "(header)."
+	// encodingField ends the name of a field that says how a nested JSON document was encoded: as
+	// "string", "hex" or "base64".
 	encodingField = "(encoding)"
 )
 
-// ExpiresField is true in a row that its store removes by itself after a while. Any other row lacks it.
+// ExpiresField is the name of a field that marks a row which its store will delete after a while,
+// such as a Redis key with a time to live. The field is true in such a row, and absent from others.
 const ExpiresField = "(expires)"
 
-// Envelope returns the row for a message on a broker.
+// Envelope returns the fields of a message on a broker: the fields of its body, and its key, ID and
+// headers unless they are empty. The body may be JSON, Protocol Buffers, or any other bytes.
 func Envelope(key, id string, headers map[string]string, body []byte) Row {
 	row := protobufFields(body)
 	if row == nil {
@@ -132,15 +166,21 @@ func Envelope(key, id string, headers map[string]string, body []byte) Row {
 	return row
 }
 
-// A rowForm says how JSON becomes a row: whether its outer fields are columns, and whether large values stay folded.
+// A rowForm holds the options for flattening a JSON value into a [Row].
 type rowForm struct {
+	// isTable is true if the top-level fields of the JSON are the columns of a table. The Row then
+	// does not record whether a column stores its JSON document as text or as bytes.
 	isTable bool
-	folds   bool
+	// folds is true if a large object or array may stay one literal instead of being flattened.
+	folds bool
 }
 
-// flatten returns all fields of a JSON object that is no message. Any other value becomes the field name.
+// flatten returns all fields of a table row or another JSON value that is not a message, however
+// large the value is. A value without fields, such as a number, becomes one field called name.
 func flatten(name string, encoded []byte) Row { return rowForm{isTable: true}.read(name, encoded) }
 
+// read flattens a JSON value into a Row. A value without fields, such as a number, becomes one
+// field called name.
 func (form rowForm) read(name string, encoded []byte) Row {
 	row := Row{}
 	row.add("", encoded, form)
@@ -150,6 +190,9 @@ func (form rowForm) read(name string, encoded []byte) Row {
 	return row
 }
 
+// add stores a JSON value in r as the field called name. It stores each element of an object or
+// array as a field of its own, such as "name.0.sku", and also flattens a JSON document that is
+// encoded in a string.
 func (r Row) add(name string, value json.RawMessage, form rowForm) {
 	below := func(key string) string { return strings.TrimPrefix(name+"."+key, ".") }
 	var text string
@@ -169,7 +212,9 @@ func (r Row) add(name string, value json.RawMessage, form rowForm) {
 			r[name] = Quote(text)
 			return
 		}
-		// Readers do not notice whether a whole body or column is text or bytes.
+		// Record how the document was encoded, since a change would break its readers. The
+		// exception is a whole body or column, whose readers get the same data whether it is text
+		// or bytes.
 		r.add(name, []byte(text), form)
 		if encoding == "base64" || strings.Contains(name, ".") || name != "" && !form.isTable {
 			r[below(encodingField)] = Quote(encoding)
@@ -179,7 +224,8 @@ func (r Row) add(name string, value json.RawMessage, form rowForm) {
 	}
 }
 
-// partsIn returns the fields of an object or the elements of an array, and a function for their names.
+// partsIn returns the values in a JSON object or array, and a function that gives the key or index
+// of the i-th value. The values of an object are sorted by key. For any other JSON, it returns nil.
 func partsIn(value json.RawMessage) (names func(int) string, parts []json.RawMessage) {
 	var fields map[string]json.RawMessage
 	switch {
@@ -195,7 +241,9 @@ func partsIn(value json.RawMessage) (names func(int) string, parts []json.RawMes
 	return nil, nil
 }
 
-// decode undoes the encodings of bytes: that of bytea, and that of Go if they hold a JSON object.
+// decode undoes two encodings of bytes in a string: PostgreSQL's hexadecimal form of bytea, and the
+// base64 in which encoding/json stores a []byte, if the bytes are a JSON object. It also returns
+// the name of the encoding, which is "string" if there was nothing to undo.
 func decode(text string) (decoded, encoding string) {
 	if digits, ok := strings.CutPrefix(text, `\x`); ok {
 		if raw, err := hex.DecodeString(digits); err == nil {
@@ -210,7 +258,7 @@ func decode(text string) (decoded, encoding string) {
 	return text, "string"
 }
 
-// TextOf returns raw, or its hexadecimal form if it is no text.
+// TextOf returns raw as a string if it is valid UTF-8, and otherwise in hexadecimal after `\x`.
 func TextOf(raw []byte) string {
 	if utf8.Valid(raw) {
 		return string(raw)
@@ -218,11 +266,12 @@ func TextOf(raw []byte) string {
 	return `\x` + hex.EncodeToString(raw)
 }
 
+// isDocument reports whether text is a valid JSON object or array.
 func isDocument(text string) bool {
 	return (strings.HasPrefix(text, "{") || strings.HasPrefix(text, "[")) && json.Valid([]byte(text))
 }
 
-// Quote returns the JSON of text, without the escapes that HTML needs.
+// Quote returns text as a JSON string. Unlike [json.Marshal], it does not escape <, > and &.
 func Quote(text string) string {
 	var b strings.Builder
 	encoder := json.NewEncoder(&b)
@@ -231,7 +280,7 @@ func Quote(text string) string {
 	return strings.TrimSuffix(b.String(), "\n")
 }
 
-// unquote returns the text of a literal.
+// unquote returns the content of a JSON string. It returns any other JSON literal unchanged.
 func unquote(literal string) (text string) {
 	if !strings.Contains(literal, `\`) || json.Unmarshal([]byte(literal), &text) != nil {
 		return strings.TrimSuffix(strings.TrimPrefix(literal, `"`), `"`)
@@ -239,13 +288,15 @@ func unquote(literal string) (text string) {
 	return text
 }
 
-// isBlank reports whether a literal is absent, or a zero value.
+// isBlank reports whether a JSON literal is absent (the empty string) or is a zero value, such as
+// null, 0, false or Go's zero time.
 func isBlank(literal string) bool {
 	return slices.Contains([]string{"", "null", `""`, "0", "false", "{}", "[]"}, literal) ||
 		strings.HasPrefix(literal, `"0001-01-01`)
 }
 
-// String returns r as a JSON object, with its fields in order, and then its headers.
+// String formats r as a JSON object on one line. The fields are sorted by name, except that message
+// headers come last.
 func (r Row) String() string {
 	var fields, headers []string
 	for _, name := range sortedKeys(r) {
@@ -258,7 +309,7 @@ func (r Row) String() string {
 	return "{" + strings.Join(append(fields, headers...), ", ") + "}"
 }
 
-// At returns a copy of r that was read at the given clock.
+// At returns a copy of snap in which the Clock of each entry is c.
 func (snap Snapshot) At(c Clock) Snapshot {
 	snap = slices.Clone(snap)
 	for i := range snap {
@@ -267,7 +318,8 @@ func (snap Snapshot) At(c Clock) Snapshot {
 	return snap
 }
 
-// rewrite returns a copy of r in which each literal is replaced.
+// rewrite returns a deep copy of snap in which the value of each field is replaced by the result of
+// calling with for the field's entry and name.
 func (snap Snapshot) rewrite(with func(e Entry, name string) string) Snapshot {
 	snap = slices.Clone(snap)
 	for i, e := range snap {
@@ -279,7 +331,8 @@ func (snap Snapshot) rewrite(with func(e Entry, name string) string) Snapshot {
 	return snap
 }
 
-// Writes reports whether r changes a source, or gives one of its fields another value than a zero.
+// Writes reports whether snap changes the given field of a table or topic, not counting zero values
+// such as null. If field is empty, it reports whether snap has any entry from that source.
 func (snap Snapshot) Writes(source, field string) bool {
 	counts := map[string]int{}
 	for _, e := range snap {
@@ -297,7 +350,8 @@ func (snap Snapshot) Writes(source, field string) bool {
 	return slices.ContainsFunc(sortedKeys(counts), func(literal string) bool { return counts[literal] != 0 })
 }
 
-// Count returns the number of rows that r adds to the sources which match one of the patterns.
+// Count returns the number of rows and messages that snap adds to the tables and topics whose names
+// match one of the patterns; see [Patterns].
 func (snap Snapshot) Count(patterns []string) (n int) {
 	for _, e := range snap {
 		if !e.IsRemoved && Patterns(patterns)(e.Source, "") {
@@ -307,7 +361,8 @@ func (snap Snapshot) Count(patterns []string) (n int) {
 	return n
 }
 
-// Unsent returns the messages and calls of want to which r has none with the same source.
+// Unsent returns the messages and HTTP calls in want whose topic or endpoint has no entry at all in
+// snap.
 func (snap Snapshot) Unsent(want Snapshot) (unsent Snapshot) {
 	for _, e := range want {
 		if isSent(e.Source) && !snap.Writes(e.Source, "") {
@@ -317,12 +372,13 @@ func (snap Snapshot) Unsent(want Snapshot) (unsent Snapshot) {
 	return unsent
 }
 
-// HasMessages reports whether anything was published.
+// HasMessages reports whether snap holds at least one published message.
 func (snap Snapshot) HasMessages() bool {
 	return slices.ContainsFunc(snap, func(e Entry) bool { return strings.HasPrefix(e.Source, TopicPrefix) })
 }
 
-// Sources returns the sources that r changes, sorted.
+// Sources returns the sorted names of the tables, topics and other sources that have entries in
+// snap.
 func (snap Snapshot) Sources() []string {
 	set := map[string]bool{}
 	for _, e := range snap {
@@ -331,6 +387,7 @@ func (snap Snapshot) Sources() []string {
 	return sortedKeys(set)
 }
 
+// sortedKeys returns the keys of m in ascending order.
 func sortedKeys[V any](m map[string]V) []string {
 	keys := make([]string, 0, len(m))
 	for key := range m {

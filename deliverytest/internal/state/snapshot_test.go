@@ -9,7 +9,8 @@ import (
 	"time"
 )
 
-// of returns a result from lines of a source and the JSON of a row. A minus before the source removes the row.
+// of builds a snapshot from lines such as `orders {"id": 1}`, each with a source and the JSON of a
+// row. A minus sign before the source marks the row as removed.
 func of(lines ...string) (snap Snapshot) {
 	for _, line := range lines {
 		source, row, _ := strings.Cut(line, " ")
@@ -19,6 +20,7 @@ func of(lines ...string) (snap Snapshot) {
 	return snap
 }
 
+// names joins the names of the differences with "; ", and drops consecutive repetitions.
 func names(list []Difference) string {
 	var all []string
 	for _, d := range list {
@@ -53,7 +55,7 @@ func TestParts(t *testing.T) {
 	}
 	loop := &counter{views: map[string]int{"a": 2}}
 	loop.next = loop
-	loop.mu.Lock() // that is no part of its state
+	loop.mu.Lock() // A locked mutex must not show in the state.
 	for _, test := range []struct {
 		state any
 		want  string

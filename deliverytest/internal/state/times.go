@@ -10,33 +10,47 @@ import (
 	"time"
 )
 
-// This file compares the times that come from a clock.
+// This file compares times that a service computes from the clock.
 //
-// Such a time is a reading at some point of its run, plus an offset such as 30 days. That point is
-// not known, so the offset lies in an interval as wide as the run is long. Two times of one field
-// are equal if their intervals overlap. Their mask names the roundest offset, such as <now+30d>.
+// Such a time is a reading of the clock at some point of its run, plus an offset such as 30 days.
+// That point is unknown, so the offset is only known to lie in an interval as wide as the run is
+// long. Two times in the same field are equal if their intervals overlap. Their placeholder names
+// the roundest offset in the interval, such as <now+30d>.
 
 const (
-	dateForm    = `\d{4}-\d\d-\d\d(?:[T ]\d\d:\d\d(?::\d\d(?:\.\d+)?)?(?:Z| ?[+-]\d\d(?::?\d\d)?)?)?`
-	unixForm    = `\b(?:1[5-9]|2[01])\d{8}(?:\d{3}){0,3}(?:\.\d+)?\b`
-	compactForm = `20\d{6}(?:T?\d{6})?` // also inside a word, as in the number of an invoice
+	// dateForm is the regular expression for an ISO 8601 date, with an optional time and zone.
+	dateForm = `\d{4}-\d\d-\d\d(?:[T ]\d\d:\d\d(?::\d\d(?:\.\d+)?)?(?:Z| ?[+-]\d\d(?::?\d\d)?)?)?`
+	// unixForm is the regular expression for a Unix time between 2017 and 2039, in seconds,
+	// milliseconds, microseconds or nanoseconds.
+	unixForm = `\b(?:1[5-9]|2[01])\d{8}(?:\d{3}){0,3}(?:\.\d+)?\b`
+	// compactForm is the regular expression for a date without separators, such as 20270105, with
+	// an optional time. It also matches inside a word, such as an invoice number.
+	compactForm = `20\d{6}(?:T?\d{6})?`
 
+	// day is the length of a day without a change of daylight saving time.
 	day = 24 * time.Hour
-	// slack covers rounding, and a small difference between the clocks of the test and of the database.
+	// slack is the tolerance when times are compared. It covers rounding, and a small difference
+	// between the clocks of the test and of the database.
 	slack = time.Second
 )
 
-// A Clock says when a run has read its times.
+// A Clock says in which period a run took place, so that a timestamp in the run's data can be
+// expressed as an offset from the time of the run.
 type Clock struct {
-	// Epoch is the start of the test program. A time in a message or in the seed is from no earlier reading.
+	// Epoch is when the test binary started. If the test has read the clock to build a message or
+	// the initial database, it did so no earlier than Epoch.
 	Epoch time.Time
+	// Began is when the run started.
 	Began time.Time
+	// Ended is when the run's data was read.
 	Ended time.Time
-	// Shifts holds each amount by which the run has moved its stored times back.
+	// Shifts lists, in order, each duration by which the test has shifted the run's stored
+	// timestamps into the past, to simulate that time has passed.
 	Shifts []time.Duration
 }
 
-// shifts returns each amount by which a time may have been moved back, and first 0.
+// shifts returns each total duration by which a stored timestamp may have been shifted into the
+// past: 0 first, and then the sum of each series of consecutive elements of c.Shifts.
 func (c Clock) shifts() []time.Duration {
 	shifts := []time.Duration{0}
 	for i := range c.Shifts {
@@ -51,21 +65,27 @@ func (c Clock) shifts() []time.Duration {
 	return shifts
 }
 
-// A timestamp is a time in a value.
+// A timestamp is a time or a date that was parsed from a field's value.
 type timestamp struct {
-	// at is in UTC unless hasZone is set. The true time may be later by up to unit, which is 0 for one with a fraction.
-	at      time.Time
-	unit    time.Duration
+	// at is the parsed time. If the text has no time zone, it is read as UTC.
+	at time.Time
+	// unit is the apparent precision: the true time may be later than at by up to unit. It is a
+	// second, a minute, an hour or a day, or 0 if the time has a fraction of a second.
+	unit time.Duration
+	// hasZone is true if the text fixes the instant: it has a time zone, or it is a Unix time.
 	hasZone bool
-	// isNumber is set if it may as well be a count or an ID.
+	// isNumber is true if the text has no dashes, like 20270105, so that it might also be a count
+	// or an ID.
 	isNumber bool
-	// form is the unit of a Unix time, such as "ms", and otherwise empty.
+	// form is the unit of a Unix time: "s", "ms", "us" or "ns". It is empty for other formats.
 	form string
 }
 
+// zoneSuffix matches the time zone at the end of a time, such as "Z", "+02" or "-05:30".
 var zoneSuffix = regexp.MustCompile(`(?:Z|[+-]\d\d(?::?\d\d)?)$`)
 
-// parseTimestamp reads text that has one of the forms above.
+// parseTimestamp parses text, which must match [dateForm], [unixForm] or [compactForm]. It returns
+// false if the date does not exist, or if its year is not between 1901 and 2199.
 func parseTimestamp(text string) (m timestamp, ok bool) {
 	var err error
 	m.isNumber = text[4] != '-'
@@ -95,13 +115,17 @@ func parseTimestamp(text string) (m timestamp, ok bool) {
 	return m, err == nil && m.at.Year() > 1900 && m.at.Year() < 2200
 }
 
-// An interval holds the offsets that a moment may have from the clock.
+// An interval is the range of offsets that a timestamp can have from the clock of its run. It is a
+// range because the moment at which the service read the clock is unknown.
 type interval struct {
+	// lo is the smallest possible offset. A negative offset lies in the past.
 	lo time.Duration
+	// hi is the largest possible offset. A negative offset lies in the past.
 	hi time.Duration
 }
 
-// offsets returns those of m, if the clock was read between two times.
+// offsets returns the range of offsets that m can have from the clock, if the service read the
+// clock at some moment between from and to.
 func (m timestamp) offsets(from, to time.Time) interval {
 	return interval{m.at.Sub(to) - slack, m.at.Sub(from) + m.unit + slack}
 }
@@ -110,18 +134,23 @@ func (a interval) plus(d time.Duration) interval { return interval{a.lo + d, a.h
 func (a interval) overlaps(b interval) bool      { return a.lo <= b.hi && b.lo <= a.hi }
 func (a interval) has(d time.Duration) bool      { return a.lo <= d && d <= a.hi }
 
-// zoneOf returns how far the zone of t is ahead of UTC.
+// zoneOf returns how far the time zone of t is ahead of UTC.
 func zoneOf(t time.Time) time.Duration {
 	_, seconds := t.Zone()
 	return time.Duration(seconds) * time.Second
 }
 
 var (
-	units             = map[string]time.Duration{"d": day, "h": time.Hour, "m": time.Minute, "s": time.Second}
+	// units maps the letter of each unit in a placeholder such as <now+30d> to the unit's length.
+	units = map[string]time.Duration{"d": day, "h": time.Hour, "m": time.Minute, "s": time.Second}
+	// offsetPlaceholder matches the placeholder of a time, such as <now>, <now+30d> or <now-2h in
+	// ms>. Its groups are the signed offset, the offset's unit, and the unit of a Unix time.
 	offsetPlaceholder = regexp.MustCompile(`<now(?:([+-]\d+)([dhms]))?(?: in (\w+))?>`)
 )
 
-// placeholder names the roundest offset in a, and the form of a time.
+// placeholder returns the placeholder for a time whose offset from the clock lies in a, such as
+// <now+30d>. It names the roundest offset in a. If form is not empty, it is the unit of a Unix
+// time, and is added as in <now in ms>.
 func (a interval) placeholder(form string) string {
 	if form != "" {
 		form = " in " + form
@@ -139,7 +168,8 @@ func (a interval) placeholder(form string) string {
 	return fmt.Sprintf("<now%+d%s%s>", middle.Round(units[name])/units[name], name, form)
 }
 
-// offsetOf reads a mask that [interval.mask] has made.
+// offsetOf parses the placeholder of a time, such as <now+30d in ms>. It returns the offset from
+// the clock, and the unit of a Unix time if there is one. It returns false for any other text.
 func offsetOf(placeholder string) (offset time.Duration, form string, ok bool) {
 	m := offsetPlaceholder.FindStringSubmatch(placeholder)
 	if m == nil || m[0] != placeholder {
@@ -149,7 +179,8 @@ func offsetOf(placeholder string) (offset time.Duration, form string, ok bool) {
 	return time.Duration(n) * units[m[2]], m[3], true
 }
 
-// matchTimes gives the same mask to the equal times of two results.
+// matchTimes sets the placeholder of each time in want and got that was computed from the clock.
+// Times in the same field get the same placeholder if their ranges of possible offsets overlap.
 func matchTimes(want, got []splitEntry) {
 	sides := map[string]*[2][]*part{}
 	for side, rows := range [][]splitEntry{want, got} {
@@ -187,7 +218,9 @@ func matchTimes(want, got []splitEntry) {
 	}
 }
 
-// undoShift moves p forward if it then equals one of others. The shifts are too odd for that to happen by chance.
+// undoShift reverses the test's shift of stored timestamps into the past for the time p, if p then
+// equals one of others, the times that the other snapshot has in the same field. The test shifts by
+// such odd durations that a match does not happen by chance.
 func (p *part) undoShift(others []*part) {
 	if len(p.shifts) < 2 {
 		return

@@ -6,10 +6,13 @@ import (
 	"time"
 )
 
-// asVersion1 returns r with the masks of the first version of the file, of which want holds the entries.
+// asVersion1 returns the final state snap with the placeholders that golden files of version 1 use,
+// so that it can be compared with want, the entries of such a file.
 //
-// That version has <time> for each time since 2026, and <UUID> for each given one that is neither in a message nor the
-// ID of a row. It masks a value whole if a part of it is generated, other than a UUID or the serial number of a row.
+// Version 1 has <time> for each time since 2026. It has <UUID> for each UUID that the test
+// supplies, unless the UUID is in a message or is the ID of an initial row. If a part of a value is
+// generated, version 1 replaces the whole value, unless that part is a UUID or the serial number of
+// a row.
 func (rec Recorder) asVersion1(want, snap Snapshot) Snapshot {
 	names := map[string]string{}
 	for i, id := range rec.messageUUIDs() {
@@ -23,12 +26,13 @@ func (rec Recorder) asVersion1(want, snap Snapshot) Snapshot {
 	var rows []splitEntry
 	isEncoding := func(_, field string) bool { return strings.HasSuffix(field, encodingField) }
 	for _, row := range rec.split(snap.Without(isEncoding)) {
-		if row.Row[unexportedField] == "" && !strings.HasPrefix(row.Source, StatePrefix+"$") { // nor does it have these, or the buckets of NATS
+		// Version 1 has neither the unexported values of a state nor the key-value buckets of NATS.
+		if row.Row[unexportedField] == "" && !strings.HasPrefix(row.Source, StatePrefix+"$") {
 			rows = append(rows, row)
 		}
 	}
 	got := withoutNumbers(render(rows, func(p *part) string {
-		const firstSecond = 1767225600 // of 2026
+		const firstSecond = 1767225600 // the Unix time at which 2026 begins
 		switch name := names[strings.ToLower(p.text)]; {
 		case p.kind == generated && !p.hasOrigin && isUUID(p.text):
 			return "<new UUID>"
@@ -38,7 +42,9 @@ func (rec Recorder) asVersion1(want, snap Snapshot) Snapshot {
 			return name
 		case p.kind == givenUUID:
 			return anyUUID
-		case p.kind == fixedTime && p.isNumber && !p.hasZone && !p.offsets.overlaps(interval{-3 * day, 3 * day}): // it is likely to be a plain number
+		case p.kind == fixedTime && p.isNumber && !p.hasZone && !p.offsets.overlaps(interval{-3 * day, 3 * day}):
+			// Digits such as 20250101 that are far from today are probably a number, and not a
+			// date.
 			return ""
 		case p.kind == clockTime, p.kind == generated && p.isNumber,
 			p.kind == fixedTime && !p.at.Add(zoneOf(p.at)).Before(time.Unix(firstSecond, 0)):
@@ -58,10 +64,14 @@ func (rec Recorder) asVersion1(want, snap Snapshot) Snapshot {
 	return got
 }
 
-// wholePlaceholder returns the mask in s that stands for all of a literal with the given parts, or else the literal.
+// wholePlaceholder returns the placeholder by which a golden file of version 1 has replaced a whole
+// value. The sample s holds the field's values in the file, and parts are the pieces of literal,
+// the field's value in the current run. If no placeholder in s fits, the result is literal.
 func wholePlaceholder(s sample, literal string, parts []part) string {
 	for _, p := range parts {
-		isID := p.kind == generated && p.isWhole && isUUID(p.text) // its home has not changed
+		// A whole UUID has the same placeholder in both versions, so no other placeholder may match
+		// it.
+		isID := p.kind == generated && p.isWhole && isUUID(p.text)
 		for _, stored := range sortedKeys(s) {
 			isTime := stored == `"<time>"` && p.kind == generated && p.isWhole &&
 				tokenPattern.FindString(p.text) == p.text
