@@ -85,7 +85,7 @@ func portableCases() []testCase {
 		pay("new-key", lostAnswer, chargedTwice+`.*Post "https://pay.test/charges\?k=xxxxx": EOF`, nil),
 		pay("unknown", lostAnswer, `if the answer to POST pay.test/charges is lost, payments.state is "declined"`, nil),
 		pay("budget", firstMessage+"^outage_at_POST", "if pay.test refuses each step.*POST pay.test/charges never takes effect", nil),
-		pay("mail", "", `tries to reach mail.test:587 by TCP.*Routes: map\[string\]string\{"mail.test:587": ADDRESS\}`, nil),
+		pay("mail", "", `tries to connect to mail.test:587 by TCP.*Routes: map\[string\]string\{"mail.test:587": ADDRESS\}`, nil),
 	}
 }
 
@@ -101,13 +101,13 @@ func closedCases() []testCase {
 		pay("server-no-key", firstMessage+"^duplicate_race", "two replicas get message 1 at once, "+chargedTwice, nil),
 		pay("afterwards", firstMessage+"^crash_at_POST", "POST pay.test/charges never takes effect", nil),
 		pay("heartbeat", "", `also sends POST pay.test/beats while it is idle.*Add to Ignore: "call:POST pay.test/beats"`, nil),
-		pay("datagram", "", "tries to reach log.test:5140 by UDP", nil),
-		pay("needs-cache", "", `exits as it starts.*Before that, the program tries to reach localhost:6379`, nil),
-		pay("tries-cache", "", `tries to reach localhost:6379`, nil),
+		pay("datagram", "", "tries to connect to log.test:5140 by UDP", nil),
+		pay("needs-cache", "", `exits as it starts.*Before that, the program tries to connect to localhost:6379`, nil),
+		pay("tries-cache", "", `tries to connect to localhost:6379`, nil),
 		pay("tries-cache that is down", duplicate, "", routes("localhost:6379", "")),
 		pay("mail to a listener", duplicate, "", toOwnMail),
 		pay("mail without a port", "", `the route from "mail.test": its target has no port`, routes("mail.test", "localhost")),
-		pay("binary", "", "is a binary, so nothing keeps it from the hosts", func(_ *testing.T, program *deliverytest.Program) { program.Path = os.Args[0] }),
+		pay("binary", "", "is a binary, so it can connect to any host", func(_ *testing.T, program *deliverytest.Program) { program.Path = os.Args[0] }),
 		pay("server binary", "", "the port 8080 of a binary cannot be moved", func(_ *testing.T, program *deliverytest.Program) {
 			program.Path, program.Open = os.Args[0], true
 		}),

@@ -77,7 +77,7 @@ type listedPackage struct {
 
 // setOpenHint is the advice in the error for a program whose connections the sandbox cannot
 // isolate.
-const setOpenHint = "To run it all the same, set Open in the Program"
+const setOpenHint = "To run the program anyway, set Open in the Program"
 
 // Build compiles the main package of s with network isolation, or returns the result of an earlier
 // call for the same s. If s names a prebuilt binary and s.MayBeOpen is true, Build returns that
@@ -97,11 +97,12 @@ func (b *Builder) Build(s Source) (Binary, error) {
 	case err != nil:
 		return Binary{}, err
 	case !info.IsDir() && filepath.Ext(s.Path) == ".go":
-		return Binary{}, fmt.Errorf("%s is a file of source code. Pass the directory of its main package", s.Path)
+		return Binary{}, fmt.Errorf("%s is a source file. Pass the directory of its main package", s.Path)
 	case slices.ContainsFunc(s.Flags, isOverlay):
-		return Binary{}, errors.New("BuildFlags cannot have -overlay, since the test closes the program with one of its own")
+		return Binary{}, errors.New("BuildFlags cannot have -overlay, because network isolation needs its own overlay")
 	case !info.IsDir() && !s.MayBeOpen:
-		return Binary{}, fmt.Errorf("%s is a binary, so nothing keeps it from the hosts in its configuration. Pass the directory of its main package, with any BuildFlags. %s", s.Path, setOpenHint)
+		return Binary{}, fmt.Errorf("%s is a binary, so it can connect to any host in its configuration. "+
+			"Pass the directory of its main package, with any BuildFlags. %s", s.Path, setOpenHint)
 	case !info.IsDir():
 		return Binary{Path: s.Path}, nil
 	}
@@ -149,7 +150,8 @@ func list(s Source) (packages []listedPackage, err error) {
 		return nil, fmt.Errorf("%s holds the package %s, and not a main package", s.Path, name)
 	}
 	if i := slices.IndexFunc(packages, listedPackage.HasForeignCode); i >= 0 && !s.MayBeOpen {
-		return nil, fmt.Errorf("%s uses %s, whose C code can reach any host that it is given. %s. Its Go code stays closed", s.Path, packages[i].ImportPath, setOpenHint)
+		return nil, fmt.Errorf("%s uses %s, whose C code can connect to any host that it is given. "+
+			"%s. The program's Go code stays isolated", s.Path, packages[i].ImportPath, setOpenHint)
 	}
 	return packages, nil
 }

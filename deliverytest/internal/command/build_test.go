@@ -191,17 +191,17 @@ func TestMayBeOpen(t *testing.T) {
 		Source
 		want string
 	}{
-		{Source{Path: must(os.Executable())}, "is a binary, so nothing keeps it from the hosts"},
-		{Source{Path: must(os.Executable()), MayBeOpen: true}, "closed: false, <nil>"},
-		{Source{Path: "build.go"}, "is a file of source code"},
+		{Source{Path: must(os.Executable())}, "is a binary, so it can connect to any host"},
+		{Source{Path: must(os.Executable()), MayBeOpen: true}, "sandboxed: false, <nil>"},
+		{Source{Path: "build.go"}, "is a source file"},
 		{Source{Path: tagged, Flags: []string{"-overlay=o.json"}}, "cannot have -overlay"},
 		{Source{Path: tagged, MayBeOpen: true}, "build constraints exclude all"},
-		{Source{Path: tagged, Flags: tag}, "uses escape/tagged, whose C code can reach any host"},
-		{Source{Path: tagged, Flags: tag, MayBeOpen: true}, "closed: true, <nil>"},
+		{Source{Path: tagged, Flags: tag}, "uses escape/tagged, whose C code can connect to any host"},
+		{Source{Path: tagged, Flags: tag, MayBeOpen: true}, "sandboxed: true, <nil>"},
 	} {
 		var b Builder
 		binary, err := b.Build(c.Source)
-		if got := fmt.Sprintf("closed: %v, %v", binary.IsSandboxed, err); !strings.Contains(got, c.want) {
+		if got := fmt.Sprintf("sandboxed: %v, %v", binary.IsSandboxed, err); !strings.Contains(got, c.want) {
 			t.Errorf("%+v: got %q, want %q", c.Source, got, c.want)
 		}
 		b.Close()
@@ -217,13 +217,13 @@ func BenchmarkBuild(b *testing.B) {
 	}
 	builds := map[string]func(){
 		"plain": func() { must(run(goCommand("go", Source{Path: path}, "build", "-o", filepath.Join(b.TempDir(), "p")))) },
-		"closed": func() {
+		"sandboxed": func() {
 			var builder Builder
 			defer builder.Close()
 			must(builder.Build(Source{Path: path}))
 		},
 	}
-	for _, name := range []string{"plain", "closed"} {
+	for _, name := range []string{"plain", "sandboxed"} {
 		b.Run(name, func(b *testing.B) {
 			builds[name]()
 			b.ResetTimer()

@@ -114,7 +114,8 @@ func (p Package) patch(files map[string][]byte) error {
 
 // Unsupported is the start of the error message for a Go version whose standard library the sandbox
 // cannot patch.
-const Unsupported = "this release of deliverytest cannot close a program that this version of Go builds. Update the library, or pass a binary and set Open"
+const Unsupported = "this release of deliverytest cannot isolate a program that this version of Go builds. " +
+	"Update the library, or pass a binary and set Open"
 
 // offlineCgo matches the import paths of packages whose C code is known to make no network
 // connection. The Prometheus client and gopsutil have C code only on some systems.

@@ -206,9 +206,11 @@ var usualServers = map[int]string{
 // address that the test does not provide. The message includes the code that would provide it.
 func Refusal(a Address) string {
 	by := map[string]string{"tcp": "TCP", "udp": "UDP", "unix": "a Unix socket", "ip": "a raw socket"}[a.Network]
-	lines := []string{fmt.Sprintf("the program tries to reach %s by %s, which the test does not provide. Nothing was sent.", a, by)}
+	const format = "the program tries to connect to %s by %s, which the test does not provide. Nothing was sent."
+	lines := []string{fmt.Sprintf(format, a, by)}
 	serve := func(host string) {
-		lines = append(lines, fmt.Sprintf("If that speaks HTTP, add this to Start: p.Serve(%q, deliverytest.Reply(`{}`))", host))
+		lines = append(lines,
+			fmt.Sprintf("To stub it as an HTTP API, add this to Start: p.Serve(%q, deliverytest.Reply(`{}`))", host))
 	}
 	target := "ADDRESS"
 	switch {
@@ -218,13 +220,14 @@ func Refusal(a Address) string {
 		target = strconv.Quote(a.Host)
 	case a.Network == "udp":
 	case usualServers[a.Port] != "":
-		lines = append(lines, "To lead it to the server of the run, "+usualServers[a.Port])
+		lines = append(lines, "To redirect the connection to the test's own server, "+usualServers[a.Port])
 	case a.Port == 80, a.Port == 443:
 		serve(a.Host)
 	default:
 		serve(a.String())
 	}
 	return strings.Join(append(lines,
-		fmt.Sprintf("To lead it to another server, add this to the Program: Routes: map[string]string{%q: %s}", a, target),
-		`With "" as its target, it is a server that is down`), "\n")
+		fmt.Sprintf("To redirect the connection to another server, add this to the Program: "+
+			"Routes: map[string]string{%q: %s}", a, target),
+		`To simulate a server that is down, use "" as the target`), "\n")
 }

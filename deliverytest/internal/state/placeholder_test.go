@@ -190,15 +190,15 @@ func TestRows(t *testing.T) {
 		{"a wrong field of a parent", withLines(10, "a", "b", 1, 2), withLines(20, "a", "b", 1, 2), withLines(30, "a", "c", 1, 2), "orders.who"},
 		{"the ID of a process", claimed(1, 1), claimed(2, 2), claimed(3, 4), ""},
 
-		{"copy", of(event(1)), of(event(2)), of(event(3), event(3), event(4)), "copies of e; extra publish:e"},
-		{"copy with a new trace", headed("a", "k3j2h"), headed("a", "p0q9z"), headed("a", "b7b7b", "a", "c8c8c"), "copies of e"},
+		{"a duplicate", of(event(1)), of(event(2)), of(event(3), event(3), event(4)), "copies of e; extra publish:e"},
+		{"a duplicate with a new trace", headed("a", "k3j2h"), headed("a", "p0q9z"), headed("a", "b7b7b", "a", "c8c8c"), "copies of e"},
 		{"lost header", headed("a", "k3j2h"), headed("a", "p0q9z"), headed("", "b7b7b"), "publish:e.(header).tenant"},
 
-		{"other keys overtake", keyed, keyed, sent("key", "bob opened", "ann opened", "ann closed"), ""},
-		{"one key overtakes itself", keyed, keyed, sent("key", "bob opened", "ann closed", "ann opened"), "order of publish:e"},
-		{"a copy comes late", keyed, keyed, sent("key", "ann opened", "bob opened", "ann closed", "ann opened"), "copies of e"},
-		{"other entities overtake", keyless, keyless, sent("who", "bob opened", "ann opened", "ann closed"), ""},
-		{"one entity overtakes itself", keyless, keyless, sent("who", "bob opened", "ann closed", "ann opened"), "order of publish:e"},
+		{"different keys out of order", keyed, keyed, sent("key", "bob opened", "ann opened", "ann closed"), ""},
+		{"one key out of order", keyed, keyed, sent("key", "bob opened", "ann closed", "ann opened"), "order of publish:e"},
+		{"a duplicate comes late", keyed, keyed, sent("key", "ann opened", "bob opened", "ann closed", "ann opened"), "copies of e"},
+		{"different entities out of order", keyless, keyless, sent("who", "bob opened", "ann opened", "ann closed"), ""},
+		{"one entity out of order", keyless, keyless, sent("who", "bob opened", "ann closed", "ann opened"), "order of publish:e"},
 
 		{"a map in a state", of(`state:s {"key": "a", "value": 1}`, `state:s {"key": "b", "value": 2}`), of(`state:s {"key": "a", "value": 1}`, `state:s {"key": "b", "value": 2}`),
 			of(`state:s {"key": "a", "value": 2}`, `state:s {"key": "b", "value": 1}`), "state:s.value"},
