@@ -16,5 +16,8 @@ func startGroup(*exec.Cmd) (*group, error) {
 	return nil, errors.New("programs cannot be tested on this system")
 }
 
-func (*group) kill()  {}
+// kill does nothing, because no program can be started on this operating system.
+func (*group) kill() {}
+
+// close does nothing, because no program can be started on this operating system.
 func (*group) close() {}

@@ -130,9 +130,14 @@ func (m timestamp) offsets(from, to time.Time) interval {
 	return interval{m.at.Sub(to) - slack, m.at.Sub(from) + m.unit + slack}
 }
 
+// plus returns the range of offsets a, moved by d.
 func (a interval) plus(d time.Duration) interval { return interval{a.lo + d, a.hi + d} }
-func (a interval) overlaps(b interval) bool      { return a.lo <= b.hi && b.lo <= a.hi }
-func (a interval) has(d time.Duration) bool      { return a.lo <= d && d <= a.hi }
+
+// overlaps reports whether the ranges a and b have an offset in common.
+func (a interval) overlaps(b interval) bool { return a.lo <= b.hi && b.lo <= a.hi }
+
+// has reports whether the offset d lies in the range a, including its bounds.
+func (a interval) has(d time.Duration) bool { return a.lo <= d && d <= a.hi }
 
 // zoneOf returns how far the time zone of t is ahead of UTC.
 func zoneOf(t time.Time) time.Duration {
