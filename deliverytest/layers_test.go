@@ -18,6 +18,7 @@ var mayImport = map[string][]string{
 	"internal/words":     {},
 	"internal/scratch":   {},
 	"internal/temporary": {"scratch"},
+	"internal/testdb":    {"op"},
 	"internal/timeshift": {},
 	"internal/sqlscan":   {},
 	"internal/statement": {"op", "sqlscan", "words"},
@@ -38,7 +39,7 @@ var mayImport = map[string][]string{
 }
 
 // forServers lists the internal packages that a server may import.
-var forServers = []string{"op", "state", "scratch", "command", "temporary", "timeshift", "sqlscan", "statement", "words"}
+var forServers = []string{"op", "state", "scratch", "command", "temporary", "testdb", "timeshift", "sqlscan", "statement", "words"}
 
 var (
 	pure = []string{"internal/fault", "internal/plan", "internal/idle", "internal/judge"}

@@ -38,6 +38,8 @@ func TestProxy(t *testing.T) {
 					rows, err := c.(*proxy).Rows()
 					return len(rows["t"]), err
 				},
+				Supports: []op.Verdict{op.Hold, op.Down, op.Deadlock},
+				Errors:   map[op.Verdict]string{op.Fail: op.InjectedFailure, op.Deadlock: "Error 1213"},
 			}))
 		}
 	})
@@ -135,7 +137,7 @@ func TestFailureInTransaction(t *testing.T) {
 
 func TestHold(t *testing.T) {
 	onEachServer(t, func(t *testing.T, product *op.Database) {
-		for verdict, want := range map[op.Verdict]int{op.Pass: 1, op.Cut: 0} {
+		for verdict, want := range map[op.Verdict]struct{ rows, id int }{op.Pass: {1, 1}, op.Fail: {1, 0}, op.Cut: {0, 0}} {
 			d := newDatabase(t, product, "CREATE TABLE t (id int AUTO_INCREMENT PRIMARY KEY)")
 			p, meanwhile := attach(t, d), make(chan int, 1)
 			p.once(op.Hold, func(op.Response) op.Verdict {
@@ -148,7 +150,7 @@ func TestHold(t *testing.T) {
 				id, _ = res.LastInsertId()
 			}
 			p.end()
-			if early, got := <-meanwhile, len(rowsOf(t, d)["t"]); early != 0 || got != want || id != int64(want) {
+			if early, got := <-meanwhile, len(rowsOf(t, d)["t"]); early != 0 || got != want.rows || id != int64(want.id) {
 				t.Errorf("with the verdict %d, there are %d rows and then %d, and the client gets the ID %d", verdict, early, got, id)
 			}
 		}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/sqlscan"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/testdb"
 )
 
 // This file carries one connection through the proxy.
@@ -214,8 +215,11 @@ func (s *session) stepFor(r *request) op.Operation {
 // execute passes on the payload that executes r, or does what the gate wants in its place.
 func (s *session) execute(r *request, payload []byte) error {
 	described := s.stepFor(r)
-	verdict, after := s.proxy.gate.Before(described)
+	verdict, after := testdb.Ask(s.proxy.gate, described)
 	switch verdict {
+	case op.Pass:
+		a, err := s.run(r, payload)
+		return s.finish(after, a, err)
 	case op.Cut:
 		return net.ErrClosed
 	case op.Down:
@@ -235,9 +239,12 @@ func (s *session) execute(r *request, payload []byte) error {
 	case op.Deadlock:
 		a, err := s.fail(payload, deadlock(), true)
 		return s.finish(after, a, err)
+	default:
+		op.RefuseVerdict(s.proxy.gate, verdict, described.Name)
+		after(op.Response{HasFailed: true})
+		op.Reset(s.socket)
+		return net.ErrClosed
 	}
-	a, err := s.run(r, payload)
-	return s.finish(after, a, err)
 }
 
 // run lets the server execute r, and keeps track of what that may change.
@@ -278,8 +285,13 @@ func (s *session) hold(r *request, payload []byte, after op.After) error {
 	s.isInTx.Store(false)
 	if a.IsInTx = false; err != nil {
 		return s.finish(after, a, err)
-	} else if after(a.Response) == op.Cut {
+	}
+	verdict := after(a.Response)
+	if verdict == op.Cut {
 		return net.ErrClosed
+	}
+	if verdict == op.Fail { // the write commits, but the client misses its response
+		op.Reset(s.socket)
 	}
 	after = s.housekeeping()
 	commit, err := s.ask(comQuery.with("COMMIT"))

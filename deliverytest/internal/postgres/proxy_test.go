@@ -30,6 +30,8 @@ func TestProxy(t *testing.T) {
 			rows, err := c.(*proxy).Rows()
 			return len(rows["t"]), err
 		},
+		Supports: []op.Verdict{op.Hold, op.Down},
+		Errors:   map[op.Verdict]string{op.Fail: op.InjectedFailure},
 	})
 	if err := errors.Join(err, product.Close()); err != nil {
 		t.Error(err)

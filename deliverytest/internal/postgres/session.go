@@ -18,6 +18,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/sqlscan"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/testdb"
 )
 
 // This file carries one connection through the proxy.
@@ -242,11 +243,13 @@ func (s *session) send(request []byte, sql string) error {
 	statement, known := describe(tokens), s.proxy.routinesAfter(code)
 	statement.Session, statement.Autocommits = s, isAlone && known.canHold(code)
 	statement.IsOutsideTx = isAlone && s.proxy.has(func(other *session) bool { return other.proxy == s.proxy && other.isInTx.Load() })
-	verdict, after := s.proxy.gate.Before(statement)
-	switch {
-	case verdict == op.Cut:
+	verdict, after := testdb.Ask(s.proxy.gate, statement)
+	switch verdict {
+	case op.Pass:
+		return s.write(request, after, "")
+	case op.Cut:
 		return net.ErrClosed
-	case verdict == op.Down:
+	case op.Down:
 		if after(op.Response{HasFailed: true}); !isAlone {
 			s.socket.Close()
 		}
@@ -257,14 +260,19 @@ func (s *session) send(request []byte, sql string) error {
 			return false
 		})
 		return net.ErrClosed
-	case verdict == op.Hold:
+	case op.Hold:
 		return s.hold(request, after)
-	case verdict == op.Fail && statement.Kind == op.Commit: // a commit that fails ends its transaction
-		request = raise("ROLLBACK; ", op.InjectedFailure)
-	case verdict == op.Fail:
-		request = raise("", op.InjectedFailure)
+	case op.Fail:
+		if statement.Kind == op.Commit { // a commit that fails ends its transaction
+			return s.write(raise("ROLLBACK; ", op.InjectedFailure), after, "")
+		}
+		return s.write(raise("", op.InjectedFailure), after, "")
+	default:
+		op.RefuseVerdict(s.proxy.gate, verdict, statement.Name)
+		after(op.Response{HasFailed: true})
+		op.Reset(s.socket)
+		return net.ErrClosed
 	}
-	return s.write(request, after, "")
 }
 
 // housekeeping tells the gate of a request that is no statement.
