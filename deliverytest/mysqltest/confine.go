@@ -83,7 +83,7 @@ func (d *database) confineStatement(p part) error {
 		return notAllowed("SET GLOBAL")
 	case verb == "KILL":
 		id, _ := strconv.ParseUint(p[len(p)-1].Text, 10, 32)
-		if !d.has(func(s *session) bool { return s.id == sessionID(id) }) {
+		if !d.sessions.Any(func(s *session) bool { return s.id == sessionID(id) }) {
 			return notAllowed("KILL of another session")
 		}
 	case verb == "DELIMITER":

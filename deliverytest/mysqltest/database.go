@@ -7,6 +7,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/testdb"
 )
 
 // A database is one that the test has created, as one run uses it. It is a [op.Store].
@@ -18,10 +20,10 @@ type database struct {
 	// origin is set for a copy, and frozen for a template.
 	origin, frozen *template
 
-	mu sync.Mutex
-	// sessions holds the open ones of all proxies.
-	sessions map[*session]bool
-	aliases  aliases
+	sessions testdb.Sessions[*session]
+
+	mu      sync.Mutex
+	aliases aliases
 	// layout is nil if it must be read again. revision counts the statements that may have changed it.
 	layout   *layout
 	revision int
@@ -31,7 +33,7 @@ type database struct {
 
 // create makes an empty database. options follow its name in CREATE DATABASE.
 func (s *server) create(options string) (*database, error) {
-	d := s.newDatabase(s.newName())
+	d := s.newDatabase(s.databases.NewName())
 	if _, err := s.admin.Exec("CREATE DATABASE " + d.name + " " + options); hasCode(err, errNoAccess) {
 		return nil, fmt.Errorf("creating a database: %w; run GRANT ALL ON `deliverytest\\_%%`.* TO %s", err, s.account())
 	} else if err != nil {
@@ -41,30 +43,19 @@ func (s *server) create(options string) (*database, error) {
 }
 
 func (s *server) newDatabase(name string) *database {
-	return &database{server: s, name: name, user: s.newName(), sessions: map[*session]bool{}, touched: map[string]bool{}}
+	return &database{server: s, name: name, user: s.databases.NewName(), touched: map[string]bool{}}
 }
 
-// Close leaves a copy to its template, which may use it again. Any other is dropped in the background.
 func (d *database) Close() error {
 	if d.frozen != nil {
-		d.frozen.close()
-	}
-	if d.origin == nil || d.has(func(*session) bool { return true }) || !d.origin.takeBack(d) {
-		d.server.dropLater(d.name)
-	}
-	return nil
-}
-
-// has reports whether is holds for an open session.
-func (d *database) has(is func(*session) bool) bool {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	for s := range d.sessions {
-		if is(s) {
-			return true
+		for _, c := range d.frozen.used.Close() {
+			d.server.databases.DropLater(c.name)
 		}
 	}
-	return false
+	if d.origin == nil || len(d.sessions.All()) > 0 || !d.origin.used.Put(d) {
+		d.server.databases.DropLater(d.name)
+	}
+	return nil
 }
 
 // touch records that the tables with the given names may have been written.

@@ -13,6 +13,7 @@ import (
 	"github.com/go-sql-driver/mysql"
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/testdb"
 )
 
 // This file begins a session.
@@ -123,7 +124,7 @@ func (s *session) greet(g greeting) (hello, error) {
 			s.client = op.EndTLS(s.client)
 		case !ok, h.capabilities&canTLS != 0 && s.client == s.socket:
 			return h, s.refuse("a client does not speak MySQL's protocol without TLS, and no other is supported")
-		case ownName.MatchString(h.user) && h.user != x.user:
+		case testdb.PrefixOf(h.user) != "" && h.user != x.user:
 			return h, io.EOF // the pool of an earlier run, whose port this was
 		case h.user == x.user, h.database == x.name, x.isStandIn.Load():
 			return h, nil

@@ -39,13 +39,9 @@ func (x *proxy) Serve(ctx context.Context, client net.Conn) {
 	if err := s.begin(); err != nil {
 		return
 	}
-	x.mu.Lock()
-	x.sessions[s] = true
-	x.mu.Unlock()
+	x.sessions.Add(s)
+	defer x.sessions.Remove(s)
 	s.serve(ctx)
-	x.mu.Lock()
-	defer x.mu.Unlock()
-	delete(x.sessions, s)
 }
 
 // begin lets the client and the server each log in.

@@ -288,7 +288,7 @@ func TestStandIn(t *testing.T) {
 				t.Errorf("%s has %d rows: %v", dsn, n, err)
 			}
 		}
-		if _, err := count(strings.Replace(p.url(), d.user, d.server.newName(), 1)); err == nil || len(p.refusals) != 1 {
+		if _, err := count(strings.Replace(p.url(), d.user, d.server.databases.NewName(), 1)); err == nil || len(p.refusals) != 1 {
 			t.Errorf("the pool of an earlier run gets %v, and the gate %q", err, p.refusals)
 		}
 	})

@@ -2,20 +2,18 @@ package mysqltest
 
 import (
 	"context"
-	"crypto/rand"
 	"database/sql"
-	"encoding/hex"
 	"errors"
 	"fmt"
 	"os"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/go-sql-driver/mysql"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/testdb"
 )
 
 // variable names the environment variable that holds the DSN of a server.
@@ -27,9 +25,6 @@ const howToStart = `Install MySQL or MariaDB (on Debian, mariadb-server-core is 
 	docker run -d --rm -p 127.0.0.1:3307:3306 -e MYSQL_ROOT_PASSWORD=test --tmpfs /var/lib/mysql mysql:8.4 --skip-log-bin
 
 and set ` + variable + `='root:test@tcp(127.0.0.1:3307)/'`
-
-// ownPrefix starts the name of each database that a test creates, and of each user in a URL.
-const ownPrefix = "deliverytest_"
 
 // A flavor is the product of a server, by its name.
 type flavor string
@@ -51,22 +46,17 @@ func flavorOf(version string) flavor {
 // The names of its databases start with a random prefix, which is also the name of a lock
 // that it holds. So a database whose prefix is a free lock was left by a killed test.
 type server struct {
-	config *mysql.Config
-	flavor flavor
-	prefix string
+	config    *mysql.Config
+	flavor    flavor
+	databases *testdb.Registry
 	// opened is a time after the test has made its messages.
 	opened time.Time
 	// admin has no default database, and presence holds the lock.
 	admin    *sql.DB
 	presence *sql.Conn
-	count    atomic.Int64
 	// proxied has the ID of each session that a proxy has opened as a key.
 	proxied sync.Map
 	census  census
-
-	drops      sync.WaitGroup
-	mu         sync.Mutex
-	dropErrors []error
 }
 
 // temporaryDSN is that of the server which the tests of a program share.
@@ -87,11 +77,9 @@ func open() (_ *server, err error) {
 	if s.config, err = parse(dsn); err != nil {
 		return nil, fmt.Errorf("%s %w", variable, err)
 	}
-	random := make([]byte, 8)
-	if _, err := rand.Read(random); err != nil {
+	if s.databases, err = testdb.NewRegistry(s.drop); err != nil {
 		return nil, err
 	}
-	s.prefix = ownPrefix + hex.EncodeToString(random)
 	config := s.config.Clone()
 	config.MultiStatements, config.InterpolateParams = true, true
 	config.Params = map[string]string{
@@ -115,7 +103,7 @@ func open() (_ *server, err error) {
 
 func (s *server) prepare() error {
 	var version string
-	if err := s.presence.QueryRowContext(context.Background(), "SELECT VERSION(), GET_LOCK(?, 0)", s.prefix).Scan(&version, new(int)); err != nil {
+	if err := s.presence.QueryRowContext(context.Background(), "SELECT VERSION(), GET_LOCK(?, 0)", s.databases.Prefix).Scan(&version, new(int)); err != nil {
 		return err
 	}
 	s.flavor = flavorOf(version)
@@ -150,41 +138,22 @@ func parse(dsn string) (*mysql.Config, error) {
 	return config, nil
 }
 
-var ownName = regexp.MustCompile(`^(` + ownPrefix + `[0-9a-f]{16})_\d+$`)
-
 func (s *server) sweep() error {
 	found, err := texts(s.admin, "SHOW DATABASES")
 	for _, row := range found {
 		var isLeft bool
-		if m := ownName.FindStringSubmatch(row[0]); m != nil && s.admin.QueryRow("SELECT IS_FREE_LOCK(?)", m[1]).Scan(&isLeft) == nil && isLeft {
+		if prefix := testdb.PrefixOf(row[0]); prefix != "" && s.admin.QueryRow("SELECT IS_FREE_LOCK(?)", prefix).Scan(&isLeft) == nil && isLeft {
 			_ = s.drop(row[0]) // another test may be sweeping too, and a later one will try again
 		}
 	}
 	return err
 }
 
-// newName returns one that nothing else has had.
-func (s *server) newName() string { return fmt.Sprintf("%s_%d", s.prefix, s.count.Add(1)) }
-
 func (s *server) drop(name string) error {
 	_, err := s.admin.Exec("DROP DATABASE IF EXISTS " + name)
 	return err
 }
 
-// dropLater drops a database in the background. [server.close] waits for that, and returns any error.
-func (s *server) dropLater(name string) {
-	s.drops.Add(1)
-	go func() {
-		defer s.drops.Done()
-		if err := s.drop(name); err != nil {
-			s.mu.Lock()
-			defer s.mu.Unlock()
-			s.dropErrors = append(s.dropErrors, fmt.Errorf("dropping %s: %w", name, err))
-		}
-	}()
-}
-
 func (s *server) close() error {
-	s.drops.Wait()
-	return errors.Join(append(s.dropErrors, s.presence.Close(), s.admin.Close())...)
+	return errors.Join(s.databases.Wait(), s.presence.Close(), s.admin.Close())
 }

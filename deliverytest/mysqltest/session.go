@@ -208,7 +208,7 @@ func (s *session) stepFor(r *request) op.Operation {
 	}
 	described.MayLoseTx = s.hasWritten && !isAlone && described.Kind == op.Write
 	s.hasWritten = !described.IsTxControl() && (s.hasWritten && !isAlone || described.Kind == op.Write)
-	described.IsOutsideTx = isAlone && s.proxy.has(func(other *session) bool { return other.proxy == s.proxy && other.isInTx.Load() })
+	described.IsOutsideTx = isAlone && s.proxy.sessions.Any(func(other *session) bool { return other.proxy == s.proxy && other.isInTx.Load() })
 	return described
 }
 
@@ -224,12 +224,11 @@ func (s *session) execute(r *request, payload []byte) error {
 		return net.ErrClosed
 	case op.Down:
 		after(op.Response{HasFailed: true})
-		s.proxy.has(func(other *session) bool {
+		for _, other := range s.proxy.sessions.All() {
 			if other == s || other.proxy == s.proxy && other.holdsState.Load() {
 				op.Reset(other.socket)
 			}
-			return false
-		})
+		}
 		return net.ErrClosed
 	case op.Hold:
 		return s.hold(r, payload, after)

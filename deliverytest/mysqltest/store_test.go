@@ -192,11 +192,11 @@ func TestSweep(t *testing.T) {
 		check(t, err)
 		left, err := killed.create("")
 		check(t, err)
-		foreign := killed.prefix + "_mine"
+		foreign := killed.databases.Prefix + "_mine"
 		_, err = killed.admin.Exec("CREATE DATABASE " + foreign)
 		check(t, err)
 		defer live.server.drop(foreign)
-		check(t, run(killed.presence, "DO RELEASE_LOCK(?)", killed.prefix))
+		check(t, run(killed.presence, "DO RELEASE_LOCK(?)", killed.databases.Prefix))
 		check(t, killed.close())
 		check(t, live.server.sweep())
 		found, err := texts(live.server.admin, "SHOW DATABASES")

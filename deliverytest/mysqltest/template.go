@@ -12,6 +12,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/sqlscan"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/testdb"
 )
 
 // This file copies a database.
@@ -31,10 +32,10 @@ type template struct {
 	// indirect holds, in lower case, each name in a trigger, a routine or a view. A statement can write those tables without naming them.
 	indirect map[string]bool
 
-	mu sync.Mutex
 	// used holds the copies whose runs have ended.
-	used     []*database
-	isClosed bool
+	used testdb.Pool[database]
+
+	mu sync.Mutex
 	// copied is the schema of a new copy. The server may spell it differently from that of source.
 	copied *schema
 }
@@ -89,11 +90,11 @@ func (t *template) firstOwnSecond(now time.Time) (first time.Time) {
 
 func (d *database) Copy() (op.Store, error) {
 	t := d.frozen
-	if used := t.takeUsed(); used != nil {
+	if used := t.used.Take(); used != nil {
 		if c, err := t.refill(used); err == nil {
 			return c, nil
 		}
-		d.server.dropLater(used.name)
+		d.server.databases.DropLater(used.name)
 	}
 	c, err := t.newCopy()
 	if err != nil {
@@ -196,33 +197,4 @@ func (t *template) staleTables(used *database) (stale []table, err error) {
 		}
 	}
 	return stale, nil
-}
-
-// takeBack reports whether t keeps a copy whose run has ended.
-func (t *template) takeBack(c *database) bool {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	if !t.isClosed {
-		t.used = append(t.used, c)
-	}
-	return !t.isClosed
-}
-
-// takeUsed returns nil if there is none.
-func (t *template) takeUsed() (c *database) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	if len(t.used) > 0 {
-		c, t.used = t.used[0], t.used[1:]
-	}
-	return c
-}
-
-func (t *template) close() {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	for _, c := range t.used {
-		c.server.dropLater(c.name)
-	}
-	t.used, t.isClosed = nil, true
 }

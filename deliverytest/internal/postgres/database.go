@@ -7,6 +7,8 @@ import (
 	"sync"
 
 	"github.com/lib/pq"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/testdb"
 )
 
 // A database is one that the test has created. It is a [op.Store].
@@ -18,21 +20,21 @@ type database struct {
 	origin, frozen *template
 	base           int64
 
-	mu sync.Mutex
-	// sessions holds the open ones of all proxies, and pids all that the server has started for them.
-	sessions map[*session]bool
-	pids     map[int32]bool
+	sessions testdb.Sessions[*session]
+
+	mu   sync.Mutex
+	pids map[int32]bool
 	// routines holds those of its template, and those that its clients have defined.
 	routines routines
 }
 
 func (s *server) newDatabase(name string, db *sql.DB) *database {
-	return &database{server: s, name: name, db: db, sessions: map[*session]bool{}, pids: map[int32]bool{}}
+	return &database{server: s, name: name, db: db, pids: map[int32]bool{}}
 }
 
 // create makes a copy of the named template, or an empty database.
 func (s *server) create(template string) (*database, error) {
-	d := s.newDatabase(fmt.Sprintf("%s_%d", s.prefix, s.count.Add(1)), nil)
+	d := s.newDatabase(s.databases.NewName(), nil)
 	statement := "CREATE DATABASE " + d.name
 	if template != "" {
 		statement += " TEMPLATE " + template
@@ -49,19 +51,9 @@ func (s *server) create(template string) (*database, error) {
 	return d, nil
 }
 
-// dropLater drops d in the background. [server.close] waits for that, and returns any error.
 func (d *database) dropLater() {
 	d.db.Close()
-	s := d.server
-	s.drops.Add(1)
-	go func() {
-		defer s.drops.Done()
-		if err := s.drop(d.name); err != nil {
-			s.mu.Lock()
-			defer s.mu.Unlock()
-			s.dropErrors = append(s.dropErrors, fmt.Errorf("dropping %s: %w", d.name, err))
-		}
-	}()
+	d.server.databases.DropLater(d.name)
 }
 
 // sequences selects the ascending sequences of the service.

@@ -35,31 +35,15 @@ func urlOf(client op.Client, addr string) string {
 
 func (x *proxy) Serve(_ context.Context, client net.Conn) {
 	s := &session{proxy: x, client: client, socket: client, answersEnded: make(chan struct{})}
-	x.mu.Lock()
-	x.sessions[s] = true
-	x.mu.Unlock()
+	x.sessions.Add(s)
+	defer x.sessions.Remove(s)
 	s.serve()
-	x.mu.Lock()
-	defer x.mu.Unlock()
-	delete(x.sessions, s)
-}
-
-// has reports whether is holds for an open session.
-func (d *database) has(is func(*session) bool) bool {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	for s := range d.sessions {
-		if is(s) {
-			return true
-		}
-	}
-	return false
 }
 
 var _ op.Diagnoser = (*database)(nil)
 
 func (d *database) WhyStuck() string {
-	if d.has(func(s *session) bool { return !s.hasSpoken.Load() }) {
+	if d.sessions.Any(func(s *session) bool { return !s.hasSpoken.Load() }) {
 		return "A client waits for the server to speak first, as those of MySQL do. For that, set Database to mysqltest.Database"
 	}
 	return ""
@@ -67,12 +51,12 @@ func (d *database) WhyStuck() string {
 
 // clients returns the sessions that the server has in d, apart from the test's own.
 func (d *database) clients() ([]int32, error) {
-	return column[int32](d.db, `SELECT pid FROM pg_stat_activity WHERE datname = $1 AND backend_type = 'client backend' AND application_name <> $2`, d.name, d.server.prefix)
+	return column[int32](d.db, `SELECT pid FROM pg_stat_activity WHERE datname = $1 AND backend_type = 'client backend' AND application_name <> $2`, d.name, d.server.databases.Prefix)
 }
 
 func (d *database) IsBypassed() (bool, error) {
 	pids, err := d.clients()
-	if d.has(func(s *session) bool { return s.pid.Load() == 0 }) { // any of them may be that one
+	if d.sessions.Any(func(s *session) bool { return s.pid.Load() == 0 }) { // any of them may be that one
 		return false, err
 	}
 	d.mu.Lock()

@@ -5,9 +5,7 @@ package postgres
 import (
 	"cmp"
 	"context"
-	"crypto/rand"
 	"database/sql"
-	"encoding/hex"
 	"errors"
 	"fmt"
 	"net"
@@ -16,11 +14,11 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
-	"sync/atomic"
 
 	"github.com/lib/pq"
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/testdb"
 )
 
 // Variable names the environment variable that holds the URL of a server.
@@ -51,19 +49,16 @@ func New() *op.Database {
 type server struct {
 	url              *url.URL
 	network, address string
-	prefix           string
+	databases        *testdb.Registry
 	isTemporary      bool
 	// searchPath is that of its sessions, whatever a migration sets, since the names of tables depend on it.
 	searchPath string
 	admin      *sql.DB
 	// presence keeps one session open.
 	presence *sql.Conn
-	count    atomic.Int64
 
-	drops      sync.WaitGroup
-	mu         sync.Mutex
-	dropErrors []error
-	usesRoles  bool
+	mu        sync.Mutex
+	usesRoles bool
 }
 
 // temporaryURL is that of the server which the tests of a program share.
@@ -83,11 +78,10 @@ func open() (*server, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s %w", Variable, err)
 	}
-	random := make([]byte, 8)
-	if _, err := rand.Read(random); err != nil {
+	if s.databases, err = testdb.NewRegistry(s.drop); err != nil {
 		return nil, err
 	}
-	s.prefix, s.isTemporary = "deliverytest_"+hex.EncodeToString(random), os.Getenv(Variable) == ""
+	s.isTemporary = os.Getenv(Variable) == ""
 	if s.admin, err = s.connect(strings.TrimPrefix(s.url.Path, "/")); err != nil {
 		return nil, err
 	}
@@ -136,7 +130,7 @@ func parse(address string) (*server, error) {
 // connect returns a pool that does not go through a proxy.
 func (s *server) connect(database string) (*sql.DB, error) {
 	u := *s.url
-	u.Path, u.RawQuery = "/"+database, u.RawQuery+"&timezone=UTC&statement_timeout=0&application_name="+s.prefix
+	u.Path, u.RawQuery = "/"+database, u.RawQuery+"&timezone=UTC&statement_timeout=0&application_name="+s.databases.Prefix
 	if s.searchPath != "" {
 		u.RawQuery += "&search_path=" + url.QueryEscape(s.searchPath)
 	}
@@ -154,10 +148,12 @@ func connect(url string) (*sql.DB, error) {
 func (s *server) sweep() error {
 	names, err := column[string](s.admin, `
 		SELECT datname FROM pg_database d
-		WHERE datname ~ '^deliverytest_[0-9a-f]{16}_[0-9]+$' AND pg_get_userbyid(datdba) = current_user
+		WHERE pg_get_userbyid(datdba) = current_user
 			AND NOT EXISTS (SELECT FROM pg_stat_activity WHERE application_name = substring(d.datname FROM '(.*)_'))`)
 	for _, name := range names {
-		_ = s.drop(name) // another test may be sweeping too, and a later one will try again
+		if testdb.PrefixOf(name) != "" {
+			_ = s.drop(name) // another test may be sweeping too, and a later one will try again
+		}
 	}
 	return cmp.Or(err, s.sweepRoles())
 }
@@ -173,8 +169,9 @@ func (s *server) drop(name string) (err error) {
 }
 
 func (s *server) close() error {
-	if s.drops.Wait(); s.usesRoles {
-		s.dropErrors = append(s.dropErrors, s.sweep())
+	err := s.databases.Wait()
+	if s.usesRoles {
+		err = errors.Join(err, s.sweep())
 	}
-	return errors.Join(append(s.dropErrors, s.presence.Close(), s.admin.Close())...)
+	return errors.Join(err, s.presence.Close(), s.admin.Close())
 }

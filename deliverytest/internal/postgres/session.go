@@ -140,7 +140,7 @@ func (s *session) readStartup(from *bufio.Reader) (startup []byte, isOwn bool, e
 		switch database := parameter(startup[8:], "database"); {
 		case database == s.proxy.name:
 			return startup, false, nil
-		case strings.HasPrefix(database, "deliverytest_"): // the pool of an earlier run, whose port this was
+		case strings.HasPrefix(database, testdb.NameStart): // the pool of an earlier run, whose port this was
 			return nil, false, io.EOF
 		case s.proxy.isStandIn.Load():
 			return s.proxy.ownStartup(startup), true, nil
@@ -242,7 +242,7 @@ func (s *session) send(request []byte, sql string) error {
 	s.mu.Unlock()
 	statement, known := describe(tokens), s.proxy.routinesAfter(code)
 	statement.Session, statement.Autocommits = s, isAlone && known.canHold(code)
-	statement.IsOutsideTx = isAlone && s.proxy.has(func(other *session) bool { return other.proxy == s.proxy && other.isInTx.Load() })
+	statement.IsOutsideTx = isAlone && s.proxy.sessions.Any(func(other *session) bool { return other.proxy == s.proxy && other.isInTx.Load() })
 	verdict, after := testdb.Ask(s.proxy.gate, statement)
 	switch verdict {
 	case op.Pass:
@@ -253,12 +253,11 @@ func (s *session) send(request []byte, sql string) error {
 		if after(op.Response{HasFailed: true}); !isAlone {
 			s.socket.Close()
 		}
-		s.proxy.has(func(other *session) bool {
+		for _, other := range s.proxy.sessions.All() {
 			if other == s || other.proxy == s.proxy && other.holdsState.Load() {
 				op.Reset(other.socket)
 			}
-			return false
-		})
+		}
 		return net.ErrClosed
 	case op.Hold:
 		return s.hold(request, after)

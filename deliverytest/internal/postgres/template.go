@@ -7,11 +7,11 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"sync"
 
 	"github.com/lib/pq"
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/testdb"
 )
 
 // This file gives each run a copy of a frozen database.
@@ -33,9 +33,7 @@ type template struct {
 	// lastValues holds those of the sequences.
 	lastValues map[int64]sql.NullInt64
 
-	mu       sync.Mutex
-	refilled []*database
-	isClosed bool
+	refilled testdb.Pool[database]
 }
 
 // mostRows is the number of rows from which a new copy is quicker than a refill.
@@ -149,10 +147,8 @@ func (d *database) newCopy() (*database, error) {
 // Close keeps a copy that can be refilled, and drops any other database.
 func (d *database) Close() error {
 	if t := d.frozen; t != nil {
-		t.mu.Lock()
-		t.isClosed = true
-		t.mu.Unlock()
-		for c := t.takeRefilled(); c != nil; c = t.takeRefilled() {
+		for _, c := range t.refilled.Close() {
+			<-spares
 			c.dropLater()
 		}
 	}
@@ -170,11 +166,7 @@ func (t *template) keep(c *database) (isKept bool) {
 		return false
 	}
 	if t.lastValues != nil && t.refill(c) == nil { // whatever the error, a new copy will do
-		t.mu.Lock()
-		defer t.mu.Unlock()
-		if isKept = !t.isClosed; isKept {
-			t.refilled = append(t.refilled, c.server.newDatabase(c.name, c.db))
-		}
+		isKept = t.refilled.Put(c.server.newDatabase(c.name, c.db))
 	}
 	if !isKept {
 		<-spares
@@ -182,12 +174,9 @@ func (t *template) keep(c *database) (isKept bool) {
 	return isKept
 }
 
-// takeRefilled returns nil if there is none.
-func (t *template) takeRefilled() (c *database) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	if len(t.refilled) > 0 {
-		c, t.refilled = t.refilled[0], t.refilled[1:]
+func (t *template) takeRefilled() *database {
+	c := t.refilled.Take()
+	if c != nil {
 		<-spares
 	}
 	return c
