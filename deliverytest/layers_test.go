@@ -17,7 +17,7 @@ import (
 var mayImport = map[string][]string{
 	"internal/words":     {},
 	"internal/scratch":   {},
-	"internal/temporary": {"scratch"},
+	"internal/temporary": {"scratch", "command"},
 	"internal/testdb":    {"op"},
 	"internal/timeshift": {},
 	"internal/sqlscan":   {},

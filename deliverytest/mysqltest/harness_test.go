@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/temporary"
 )
 
 // started holds a function for each program, which returns the DSN of its temporary server.
@@ -31,7 +32,7 @@ func onEachServer(t *testing.T, test func(*testing.T, *op.Database)) {
 	}
 	for _, name := range []string{"mysqld", "mariadbd"} {
 		t.Run(name, func(t *testing.T) {
-			program := findProgram(name)
+			program := temporary.Find(installed, name)
 			if program == "" {
 				t.Skip("it is not installed")
 			}

@@ -7,41 +7,45 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"runtime"
+	"slices"
 	"strconv"
-	"strings"
-	"sync"
-	"time"
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/command"
-	"github.com/deliverylint/deliverylint/deliverytest/internal/scratch"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/temporary"
 )
 
-// This file starts and stops the program of a server.
+// This file starts and stops the Redis server of a run.
 
 const (
-	variable     = "DELIVERYTEST_REDIS_SERVER"
+	// variable names the environment variable that may hold the path of the server's program.
+	variable = "DELIVERYTEST_REDIS_SERVER"
+	// howToInstall is the advice that ends the error for a machine without a working server.
 	howToInstall = "Install Redis 6 or later, or Valkey, as with \"apt-get install redis-server\" or \"brew install valkey\", or set " + variable + " to the path of that program"
 )
 
-// databases is the number of databases on each server.
+// databases is the number of numbered Redis databases on each server.
 const databases = 1024
 
+// settings holds the command line options of each server, apart from its address.
 var settings = []string{
 	"--save", "", "--appendonly", "no", "--databases", strconv.Itoa(databases), "--loglevel", "warning",
 	"--notify-keyspace-events", "EA", // see [keyspace]
-	"--rename-command", "MIGRATE", "", // a script could reach another server with it
+	"--rename-command", "MIGRATE", "", // with MIGRATE, a script could connect to another server
 }
 
 // A daemon is a running redis-server or valkey-server.
 type daemon struct {
-	network, address string
-	dir              *scratch.Dir
-	// port is nil if it listens on a Unix socket.
-	port    *command.Port
-	command *command.Command
+	*temporary.Server
+	// network is "unix" or "tcp".
+	network string
+	// address is the path of the server's socket, or its host and port.
+	address string
+	// port is the reservation of the server's TCP port. It is nil if the server listens on a Unix socket.
+	port *command.Port
 }
 
+// findBinary returns the path of the server's program: the program that the environment variable
+// names, or else redis-server or valkey-server from PATH.
 func findBinary() (string, error) {
 	if named := os.Getenv(variable); named != "" {
 		path, err := exec.LookPath(named)
@@ -51,80 +55,67 @@ func findBinary() (string, error) {
 		return filepath.Abs(path)
 	}
 	for _, name := range []string{"redis-server", "valkey-server"} {
-		if path, err := exec.LookPath(name); err == nil {
+		if path := temporary.Find(nil, name); path != "" {
 			return path, nil
 		}
 	}
 	return "", errors.New("neither redis-server nor valkey-server is in PATH. " + howToInstall)
 }
 
-// hasUnixSockets reports whether a server can listen on one.
-var hasUnixSockets = runtime.GOOS != "windows"
+// hasUnixSockets is true if a server listens on a Unix socket, and false if it uses TCP. Only a test changes it.
+var hasUnixSockets = temporary.HasUnixSockets
 
-// parent returns the directory for those of the servers. Its first call removes what killed tests have left there.
-var parent = sync.OnceValue(func() string {
-	dir := scratch.NearRoot()
-	scratch.Sweep(dir)
-	return dir
-})
-
-// startDaemon returns when the server takes connections.
+// startDaemon starts an empty server, and returns when the server accepts connections.
 func startDaemon() (*daemon, error) {
 	binary, err := findBinary()
 	if err != nil {
 		return nil, err
 	}
-	d := new(daemon)
-	if d.dir, err = scratch.New(parent(), "redis"); err != nil {
+	server, err := temporary.New(temporary.Config{Kind: "redis", InheritsEnv: true})
+	if err != nil {
 		return nil, err
 	}
-	if err := d.start(binary); err != nil {
-		return nil, errors.Join(fmt.Errorf("starting %s: %w", binary, err), d.stop())
+	d := &daemon{Server: server}
+	options, err := d.chooseAddress()
+	if err != nil {
+		return nil, errors.Join(err, d.stop())
+	}
+	if err := d.Start(d.isListening, binary, slices.Concat(settings, options)...); err != nil {
+		return nil, errors.Join(fmt.Errorf("%w\n%s", err, howToInstall), d.stop())
 	}
 	return d, nil
 }
 
-func (d *daemon) start(binary string) (err error) {
-	cmd := exec.Command(binary, settings...)
-	if cmd.Dir = d.dir.Path; hasUnixSockets {
-		d.network, d.address = "unix", filepath.Join(d.dir.Path, "socket")
-		cmd.Args = append(cmd.Args, "--port", "0", "--unixsocket", d.address)
-	} else {
-		if d.port, err = command.ReserveFree(); err != nil {
-			return err
-		}
-		port := strconv.Itoa(d.port.Number)
-		d.network, d.address = "tcp", net.JoinHostPort("127.0.0.1", port)
-		cmd.Args = append(cmd.Args, "--port", port, "--bind", "127.0.0.1")
+// chooseAddress sets the address of d, and returns the options that make the server listen there.
+func (d *daemon) chooseAddress() (options []string, err error) {
+	if hasUnixSockets {
+		d.network = "unix"
+		d.address = d.Path("socket")
+		return []string{"--port", "0", "--unixsocket", d.address}, nil
 	}
-	var output []string
-	exited := make(chan *os.ProcessState, 1)
-	d.command, err = command.Start(cmd, func(line string) { output = append(output, line) }, func(state *os.ProcessState) { exited <- state })
+	d.port, err = command.ReserveFree()
 	if err != nil {
-		return err
+		return nil, err
 	}
-	for deadline := time.Now().Add(patience); time.Now().Before(deadline); {
-		select {
-		case state := <-exited:
-			return fmt.Errorf("it ends with %v\n%s", state, strings.Join(append(output, howToInstall), "\n"))
-		case <-time.After(2 * time.Millisecond):
-		}
-		if socket, err := net.Dial(d.network, d.address); err == nil {
-			return socket.Close()
-		}
-	}
-	return fmt.Errorf("it takes no connection within %v", patience)
+	d.network = "tcp"
+	d.address = command.Address(d.port.Number)
+	return []string{"--port", strconv.Itoa(d.port.Number), "--bind", "127.0.0.1"}, nil
 }
 
+// isListening reports whether the server accepts a connection.
+func (d *daemon) isListening() bool {
+	socket, err := net.Dial(d.network, d.address)
+	return err == nil && socket.Close() == nil
+}
+
+// dial opens a connection to the server that does not go through a proxy.
 func (d *daemon) dial() (*conn, error) { return dial(d.network, d.address) }
 
+// stop kills the server, removes its directory, and releases its port.
 func (d *daemon) stop() error {
-	if d.command != nil {
-		d.command.Kill()
-		d.command.Wait()
-	}
+	err := d.Stop()
 	if d.port != nil {
 		d.port.Release()
 	}
-	return d.dir.Remove()
+	return err
 }

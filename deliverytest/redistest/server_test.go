@@ -194,8 +194,8 @@ func TestCloseLeavesNothing(t *testing.T) {
 		if err := s.Close(); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := os.Stat(s.daemon.dir.Path); err == nil {
-			t.Errorf("%s is left", s.daemon.dir.Path)
+		if _, err := os.Stat(s.daemon.Dir()); err == nil {
+			t.Errorf("%s is left", s.daemon.Dir())
 		}
 		if c, err := s.daemon.dial(); err == nil {
 			c.close()

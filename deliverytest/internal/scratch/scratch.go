@@ -22,7 +22,9 @@ type Dir struct {
 	Lock *os.File
 }
 
-// New makes a directory in parent. Its kind is mysql, nats, postgres, program or redis.
+// New creates and locks a directory in parent, with a name such as deliverytest-postgres-123. kind
+// is the middle part of that name, and must have only the letters a to z, or else [Sweep] does not
+// recognize the directory.
 func New(parent, kind string) (*Dir, error) {
 	path, err := os.MkdirTemp(parent, "deliverytest-"+kind+"-")
 	if err != nil {
@@ -52,7 +54,7 @@ func (d *Dir) Remove() error {
 	return os.RemoveAll(d.Path)
 }
 
-var ownName = regexp.MustCompile(`^deliverytest-(?:mysql|nats|postgres|program|redis)-\d+$`)
+var ownName = regexp.MustCompile(`^deliverytest-[a-z]+-\d+$`)
 
 // Sweep removes the directories in parent that killed tests have left. A later call tries again what it cannot remove.
 func Sweep(parent string) {

@@ -1,5 +1,3 @@
-//go:build unix
-
 package mysqltest
 
 import (
@@ -8,7 +6,6 @@ import (
 	"fmt"
 	"net"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -17,7 +14,8 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/temporary"
 )
 
-// This file starts a server that ends with the test program.
+// This file starts a temporary MySQL or MariaDB server for a test binary that is not given a
+// server.
 
 // installed lists where packages put the server, if not in PATH.
 var installed = []string{
@@ -42,87 +40,83 @@ var (
 	}
 )
 
-// startTemporary returns the DSN of a new server.
+// startTemporary starts a server that ends with the test binary, and returns its DSN.
 func startTemporary() (string, error) {
-	program := findProgram("mysqld", "mariadbd")
+	if !temporary.HasUnixSockets {
+		return "", errors.New("on this system, the tests need a running server. " + howToStart)
+	}
+	program := temporary.Find(installed, "mysqld", "mariadbd")
 	if program == "" {
 		return "", errors.New("neither mysqld nor mariadbd was found, and " + variable + " is not set. " + howToStart)
 	}
 	return startProgram(program)
 }
 
+// startProgram starts the given mysqld or mariadbd as a temporary server, and returns its DSN.
 func startProgram(program string) (string, error) {
-	account, _ := temporary.Unprivileged("mysql")
-	version, err := account.Command(program, "--no-defaults", "--version").CombinedOutput()
-	if err != nil { // only the present user may be able to reach it
-		account = temporary.Account{}
-		if version, err = account.Command(program, "--no-defaults", "--version").CombinedOutput(); err != nil {
-			return "", fmt.Errorf("%s: %w\n%s%s", program, err, version, howToStart)
-		}
-	}
-	dir, err := account.NewHome("mysql", "sleep 1", program) // the server is killed meanwhile
+	program, err := filepath.EvalSymlinks(program) // the server looks for its files beside itself
 	if err != nil {
 		return "", err
 	}
-	t := &temporaryServer{account, program, dir, flavorOf(string(version))}
+	t, err := newTemporaryServer(program, "mysql")
+	if err != nil { // only the current user may have access to the program
+		t, err = newTemporaryServer(program, "")
+	}
+	if err != nil {
+		return "", fmt.Errorf("%w\n%s", err, howToStart)
+	}
 	if err := t.start(); err != nil {
-		logged, _ := os.ReadFile(t.path("log"))
-		return "", fmt.Errorf("%s: %w\n%s%s", program, err, logged, howToStart)
+		return "", errors.Join(fmt.Errorf("%w\n%s", err, howToStart), t.Stop())
 	}
 	return t.dsn(), nil
 }
 
-// findProgram returns the path of the first one with any of the given names, or "".
-func findProgram(names ...string) string {
-	for _, dir := range slices.Concat(filepath.SplitList(os.Getenv("PATH")), installed) {
-		for _, name := range names {
-			found, _ := filepath.Glob(filepath.Join(dir, name))
-			if len(found) == 0 || !filepath.IsAbs(dir) {
-				continue
-			}
-			if path, err := exec.LookPath(slices.Max(found)); err == nil {
-				if path, err = filepath.EvalSymlinks(path); err == nil { // it looks for its files beside itself
-					return path
-				}
-			}
-		}
-	}
-	return ""
-}
-
+// A temporaryServer is a MySQL or MariaDB server that ends with the test binary.
 type temporaryServer struct {
-	account      temporary.Account
-	program, dir string
-	flavor       flavor
+	*temporary.Server
+	// program is the path of mysqld or mariadbd.
+	program string
+	// flavor says whether the program is MySQL or MariaDB.
+	flavor flavor
+	// isRoot is true if the program runs as root, which it does only if an option asks for that.
+	isRoot bool
 }
 
-func (t *temporaryServer) path(name string) string { return filepath.Join(t.dir, name) }
-
-func (t *temporaryServer) dsn() string { return "root@unix(" + t.path("socket") + ")/" }
-
-func (t *temporaryServer) run(more ...string) (temporary.Process, error) {
-	args := slices.Concat([]string{
-		"--no-defaults", "--datadir=" + t.path("data"), "--tmpdir=" + t.dir, "--socket=" + t.path("socket"),
-		"--pid-file=" + t.path("pid"), "--secure-file-priv=" + t.dir,
-	}, settings, settingsOf[t.flavor], more)
-	if t.account == (temporary.Account{}) && os.Geteuid() == 0 {
-		args = append(args, "--user=root")
+// newTemporaryServer creates the directory of a server, and asks the program for its version. user
+// is the account that runs the program in place of root, or "" for the current user.
+func newTemporaryServer(program, user string) (*temporaryServer, error) {
+	server, err := temporary.New(temporary.Config{Kind: "mysql", User: user})
+	if err != nil {
+		return nil, err
 	}
-	return t.account.Start(t.path("log"), t.program, args...)
+	version, err := server.Run(program, "--no-defaults", "--version")
+	if err != nil {
+		return nil, errors.Join(err, server.Stop())
+	}
+	return &temporaryServer{Server: server, program: program, flavor: flavorOf(version), isRoot: user == "" && os.Geteuid() == 0}, nil
 }
 
+func (t *temporaryServer) dsn() string { return "root@unix(" + t.Path("socket") + ")/" }
+
+// options returns the command line options of the server.
+func (t *temporaryServer) options() []string {
+	options := slices.Concat([]string{
+		"--no-defaults", "--datadir=" + t.Path("data"), "--tmpdir=" + t.Dir(), "--socket=" + t.Path("socket"),
+		"--pid-file=" + t.Path("pid"), "--secure-file-priv=" + t.Dir(),
+	}, settings, settingsOf[t.flavor])
+	if t.isRoot {
+		options = append(options, "--user=root")
+	}
+	return options
+}
+
+// start creates the server's data directory, starts the server, and returns when it can be used.
 func (t *temporaryServer) start() error {
 	if err := t.initialize(); err != nil {
 		return err
 	}
-	server, err := t.run()
-	if err != nil {
+	if err := t.Start(t.greets, t.program, t.options()...); err != nil {
 		return err
-	}
-	for began := time.Now(); !t.greets(); time.Sleep(10 * time.Millisecond) {
-		if server.HasEnded() || time.Since(began) > 2*time.Minute {
-			return errors.New("the server does not start")
-		}
 	}
 	if t.flavor == mariaDB {
 		return t.allowRoutines()
@@ -130,19 +124,19 @@ func (t *temporaryServer) start() error {
 	return nil
 }
 
-func (t *temporaryServer) initialize() error {
-	if t.flavor == mariaDB { // it starts on an empty directory, and its script needs programs that the server comes without
-		return t.account.Command("mkdir", t.path("data")).Run()
+// initialize creates the server's data directory. MariaDB gets an empty directory, on which it can
+// start, because its installation script needs programs that the server's package lacks.
+func (t *temporaryServer) initialize() (err error) {
+	if t.flavor == mariaDB {
+		_, err = t.Run("mkdir", t.Path("data")) // so that the directory belongs to the server's user
+	} else {
+		_, err = t.Run(t.program, append(t.options(), "--initialize-insecure")...)
 	}
-	p, err := t.run("--initialize-insecure")
-	if err != nil {
-		return err
-	}
-	return p.Wait()
+	return err
 }
 
 func (t *temporaryServer) greets() bool {
-	conn, err := net.Dial("unix", t.path("socket"))
+	conn, err := net.Dial("unix", t.Path("socket"))
 	if err != nil {
 		return false
 	}

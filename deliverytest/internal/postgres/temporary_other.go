@@ -1,9 +1,0 @@
-//go:build !unix
-
-package postgres
-
-import "errors"
-
-func startTemporary() (string, error) {
-	return "", errors.New("on this system, the tests need a running server. " + howToStart)
-}
