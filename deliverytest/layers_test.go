@@ -10,7 +10,10 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"testing"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/fault"
 )
 
 // mayImport lists the internal packages that each folder may import. A folder without an entry is a server.
@@ -72,11 +75,49 @@ func TestLayers(t *testing.T) {
 	}
 }
 
+// isRowOfFaultTable reports whether e names a row of the table of faults, such as fault.Crash.
+// No code may compare a kind of fault with a row. It must ask the kind for a field.
+func isRowOfFaultTable(e ast.Expr) bool {
+	selector, ok := e.(*ast.SelectorExpr)
+	if !ok {
+		return false
+	}
+	x, _ := selector.X.(*ast.Ident)
+	return x != nil && x.Name == "fault" && faultRows()[selector.Sel.Name]
+}
+
+// faultRows returns the names of the variables that table.go declares.
+var faultRows = sync.OnceValue(func() map[string]bool {
+	file, err := parser.ParseFile(token.NewFileSet(), "internal/fault/table.go", nil, 0)
+	if err != nil {
+		panic(err)
+	}
+	rows := map[string]bool{}
+	ast.Inspect(file, func(n ast.Node) bool {
+		if spec, ok := n.(*ast.ValueSpec); ok {
+			rows[spec.Names[0].Name] = true
+		}
+		return true
+	})
+	return rows
+})
+
+// A kind that is declared but not listed would miss its scenarios and its class.
+func TestEveryFaultIsInTable(t *testing.T) {
+	if declared := len(faultRows()) - 1; declared != len(fault.Table) { // table.go also declares Table
+		t.Errorf("table.go declares %d kinds of fault, but Table has %d rows", declared, len(fault.Table))
+	}
+}
+
 func isAllowed(dir string, n ast.Node) bool {
 	isPure := slices.Contains(pure, dir)
 	switch n := n.(type) {
 	case *ast.GoStmt, *ast.ChanType:
 		return !isPure
+	case *ast.BinaryExpr:
+		return !isRowOfFaultTable(n.X) && !isRowOfFaultTable(n.Y)
+	case *ast.CaseClause:
+		return !slices.ContainsFunc(n.List, isRowOfFaultTable)
 	case *ast.SelectorExpr:
 		x, _ := n.X.(*ast.Ident)
 		return !isPure || x == nil || x.Name != "time" || !slices.Contains(clock, n.Sel.Name)

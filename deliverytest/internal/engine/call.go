@@ -114,7 +114,7 @@ func (r *run) begin(p *Process, w *work) *call {
 		switch {
 		case p.Phase == idle.Ended, !errors.As(err, &panicErr):
 			return r.system.finish(p, w, err)
-		case r.fault.IsInjected(): // as MustExec does; the process dies and is started again
+		case r.faults.IsInjected(): // as MustExec does; the process dies and is started again
 			r.trace.Event(p.name, "panics: "+panicErr.value, "")
 			p.end()
 			return errEnded
@@ -182,7 +182,7 @@ func (r *run) whyStuck(otherwise string) string {
 		}
 	}
 	r.mu.Lock()
-	p, f := r.turn, r.fault
+	p, f := r.turn, r.faults.Clone()
 	r.mu.Unlock()
 	switch {
 	case p == nil:

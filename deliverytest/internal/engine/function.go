@@ -21,7 +21,7 @@ type function struct{ *run }
 // maxRounds leaves a relay room for an outage, with a backoff after each attempt.
 const maxRounds = 120
 
-func (f function) statement(p *Process, o op.Operation) (idle.Request, fault.Kind) {
+func (f function) statement(p *Process, o op.Operation) (idle.Request, fault.Effect) {
 	return idle.Request{Operation: o}, f.admit(p, o)
 }
 
@@ -38,7 +38,7 @@ func (f function) workFor(p *Process, o op.Operation) *work {
 	return p.work // Start has none, and so gets no faults
 }
 
-func (f function) hang(p *Process, o op.Operation) {
+func (f function) hang(p *Process, o op.Operation, _ fault.Hang) {
 	if o.Kind == op.Publish && slices.ContainsFunc(p.links, isBroker) { // only a real client may let it go on without an answer
 		f.sleepUnlocked(p, idle.Reaction)
 	}
@@ -91,7 +91,7 @@ func (f function) finish(p *Process, w *work, err error) error {
 	case err != nil:
 		f.trace.Event(p.name, "returns the error: "+state.Short(err.Error()), "")
 	case w.IsRelay: // a round has no acknowledgement
-	case f.fault.MeetReturn(w.Work):
+	case f.faults.MeetReturn(w.Work):
 		f.trace.Event(p.name, "returns nil", "the process CRASHES before its acknowledgement")
 		p.end()
 		return errEnded

@@ -21,7 +21,7 @@ type gate struct {
 }
 
 // cut is what happens to the steps of a process that has ended.
-var cut = fault.Kind{Before: op.Cut}
+var cut = fault.Effect{Before: op.Cut}
 
 func (g gate) Before(o op.Operation) (op.Verdict, op.After) {
 	r := g.run
@@ -51,7 +51,7 @@ func (g gate) Note(text string) {
 func (g gate) Requeued(r op.Requeue) {
 	g.run.locked(func() {
 		g.crashingAt = op.Name{} // the steps of the next delivery are no repeats, and it comes sooner than it would
-		g.run.fault.Requeued(r, time.Now())
+		g.run.faults.Requeued(r, time.Now())
 	})
 }
 
@@ -138,7 +138,7 @@ func (r *run) call(through *Process, o op.Operation) (op.Verdict, op.After) {
 // request decides about what a database is sent, and keeps track of it, since it may wait for a lock.
 // It holds back an answer that comes during the turn of the other process, so that the code of only one runs at a time.
 func (r *run) request(through *Process, o op.Operation) (op.Verdict, op.After) {
-	q, effect := idle.Request{Operation: o}, fault.Kind{}
+	q, effect := idle.Request{Operation: o}, fault.Effect{}
 	if o.IsStatement() {
 		q, effect = r.system.statement(through, o)
 	}
@@ -182,7 +182,7 @@ func (r *run) pauseBeforeCommit(p *Process) op.Verdict {
 }
 
 // admit returns what happens to a step that comes through the given process, once it is the step's turn.
-func (r *run) admit(through *Process, o op.Operation) fault.Kind {
+func (r *run) admit(through *Process, o op.Operation) fault.Effect {
 	p := r.actor(through)
 	r.hasCrossed = r.hasCrossed || p != through
 	switch {
@@ -198,11 +198,11 @@ func (r *run) admit(through *Process, o op.Operation) fault.Kind {
 			return cut
 		}
 	}
-	return fault.Kind{}
+	return fault.Effect{}
 }
 
 // admitWork adds s to the work of p, and lets it meet the fault.
-func (r *run) admitWork(p *Process, w *work, o op.Operation) fault.Kind {
+func (r *run) admitWork(p *Process, w *work, o op.Operation) fault.Effect {
 	if mayBeRivalsTx := r.isShared && r.rivals != nil; o.IsOutsideTx && !mayBeRivalsTx {
 		o.Text = judge.OutsideTx + o.Text
 	}
@@ -214,7 +214,7 @@ func (r *run) admitWork(p *Process, w *work, o op.Operation) fault.Kind {
 		r.sleepWhile(p, func() bool { return true })
 		return cut
 	}
-	effect := r.fault.Meet(w.Work, o, now)
+	effect := r.faults.Meet(w.Work, o, now)
 	if o.Kind != op.Ack {
 		p.hasOperated = true
 		p.Acts(now)
@@ -227,22 +227,22 @@ func (r *run) admitWork(p *Process, w *work, o op.Operation) fault.Kind {
 	switch {
 	case effect.Then == fault.Kill:
 		line := r.trace.Operation(p.name, o.Text, remark)
-		if !r.fault.AwaitsNextMessage && o.Kind != op.Ack { // otherwise, the next message has steps of that name
+		if !r.faults.Last().AwaitsNextMessage && o.Kind != op.Ack { // otherwise, the next message has steps of that name
 			p.crashingAt, p.crashingSince = o.Name, now
 		}
-		r.system.hang(p, o)
+		r.system.hang(p, o, effect.Hang)
 		r.trace.Crashes(p.name, line)
 		p.end()
 	case effect.Then == fault.Terminate:
 		p.terminate()
 		fallthrough
-	case effect.Then == fault.Hang:
+	case effect.Hang != fault.NoHang:
 		r.trace.Operation(p.name, o.Text, remark)
-		r.system.hang(p, o)
+		r.system.hang(p, o, effect.Hang)
 		remark = ""
 	case effect.Then == fault.Yield:
 		r.trace.Operation(p.name, o.Text, remark)
-		if lock := r.fault.Lock; lock != "" {
+		if lock := effect.Lock; lock != "" {
 			r.takeLock(p, lock)
 		}
 		r.giveTurn(r.rivalOf(p))
@@ -250,7 +250,7 @@ func (r *run) admitWork(p *Process, w *work, o op.Operation) fault.Kind {
 			defer func() { r.relay.HasLostClaim = !p.HasClaim() }()
 		}
 	case effect.Before == op.Hold && !o.Autocommits:
-		r.giveUpLocked(judge.Unreached, r.fault.Missed())
+		r.giveUpLocked(judge.Unreached, r.faults.Missed())
 	}
 	if w.Counts[o.Name]%repetitions == 0 { // it may be polling for a lock that its rival holds
 		r.yield(p)

@@ -19,7 +19,7 @@ type execution struct {
 	got       state.Snapshot
 	tolerance *judge.Tolerance
 	// fault is as the run has left it, and hasRelayed reports whether the relay of a function has done anything.
-	fault      fault.State
+	faults     fault.State
 	hasRelayed bool
 	ended      time.Time
 }
@@ -27,7 +27,7 @@ type execution struct {
 // execute returns nil if the trial would only repeat another.
 func (t *Test) execute(scenario *plan.Scenario, share int) *execution {
 	if scenario.Shorter != nil {
-		if once := t.executions[scenario.Shorter](); once.Err == nil && !once.fault.HasLaterOperation {
+		if once := t.executions[scenario.Shorter](); once.Err == nil && !once.faults.Last().HasLaterOperation {
 			return nil
 		}
 	}
@@ -37,7 +37,7 @@ func (t *Test) execute(scenario *plan.Scenario, share int) *execution {
 		from = &template{rows: from.rows}
 	}
 	r, err := t.withRun(from, share, func(r *run) (err error) {
-		r.fault.Fault = scenario.Fault
+		r.faults.Add(scenario.Faults...)
 		o.Want, err = scripts[scenario.Script](r, scenario.Messages)
 		o.got, err = r.snapshotUnless(err)
 		o.tolerance = r.tolerance()
@@ -48,13 +48,13 @@ func (t *Test) execute(scenario *plan.Scenario, share int) *execution {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	o.Trace, o.fault, o.hasRelayed, o.IsSwallowed, o.IsStranded = r.trace, r.fault, r.hasRelayed, r.fault.IsSwallowed(), r.watch.IsStranded
+	o.Trace, o.faults, o.hasRelayed, o.IsSwallowed, o.IsStranded = r.trace, r.faults.Clone(), r.hasRelayed, r.faults.IsSwallowed(), r.watch.IsStranded
 	switch {
-	case err != nil, r.fault.Kind == nil, r.fault.IsReached():
-	case r.fault.IsOptional:
-		o.LacksOperation = !r.fault.Operation.IsZero()
+	case err != nil, !r.faults.IsPending():
+	case r.faults.Last().IsOptional:
+		o.LacksOperation = !r.faults.Last().Operation.IsZero()
 	default:
-		o.Err = &judge.Problem{Kind: judge.Unreached, Text: r.fault.Missed()}
+		o.Err = &judge.Problem{Kind: judge.Unreached, Text: r.faults.Missed()}
 	}
 	return o
 }
@@ -65,7 +65,7 @@ func (t *Test) Outcome(scenario *plan.Scenario) (*judge.Outcome, error) {
 	if o == nil {
 		return nil, nil
 	}
-	if o.Err == nil && o.fault.HasEndedByTime() {
+	if o.Err == nil && o.faults.HasEndedByTime() {
 		o = t.executeAlone(scenario)
 	}
 	if t.isRelayIdle = t.isRelayIdle && !o.hasRelayed; o.Err != nil {

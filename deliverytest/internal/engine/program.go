@@ -30,12 +30,12 @@ func (r *run) becomeProgram(profile *idle.Profile) {
 	r.relay.Operations = append(r.relay.Operations, profile.BackgroundQueries()...)
 }
 
-func (g *program) statement(p *Process, o op.Operation) (q idle.Request, effect fault.Kind) {
+func (g *program) statement(p *Process, o op.Operation) (q idle.Request, effect fault.Effect) {
 	switch q = p.Sends(o, time.Now()); {
 	case q.IsWork:
 		return q, g.admit(p, q.Operation)
 	case q.IsBackground && p.work != nil:
-		effect = g.fault.MeetPoll(p.Work, q.PollName())
+		effect = g.faults.MeetPoll(p.Work, q.PollName())
 	}
 	if effect.GivesError() {
 		g.trace.Operation(p.name, o.Text, effect.Remark)
@@ -45,7 +45,7 @@ func (g *program) statement(p *Process, o op.Operation) (q idle.Request, effect 
 	if q.IsOfStart && g.spawned > 1 {
 		g.trace.Starts(p.name, o.Text)
 	}
-	if g.fault.Kind == fault.FirstStart && q.IsOfStart && len(p.ports) > 0 && !o.IsMigration && !o.IsTxControl() {
+	if g.faults.Last().Kind.SlowsStart && q.IsOfStart && len(p.ports) > 0 && !o.IsMigration && !o.IsTxControl() {
 		g.awaitRequest(p, o)
 	}
 	if deadline := time.Now().Add(g.watch.Patience()); q.IsBackground && g.watch.IsRelay(o.Shape) { // a handler may need its connection
@@ -75,26 +75,26 @@ func (g *program) workFor(p *Process, o op.Operation) *work {
 	return p.work
 }
 
-func (g *program) hang(p *Process, o op.Operation) {
+func (g *program) hang(p *Process, o op.Operation, length fault.Hang) {
 	w := &g.watch
 	deadline := time.Now().Add(w.Patience())
 	g.sleepWhile(p, func() bool {
-		isOverdue := g.fault.Kind == fault.Delay && !time.Now().Before(deadline) // the next request may wait for the step that hangs
-		return g.fault.AwaitsNextMessage && !isOverdue
+		isOverdue := length == fault.UntilNextMessage && !time.Now().Before(deadline) // the next request may wait for the step that hangs
+		return g.faults.Last().AwaitsNextMessage && !isOverdue
 	})
 	// The message may be an event of the service itself. If its relay has finished, a copy can only be its handler's.
-	if o.Kind == op.Ack && g.fault.IsInRelay && w.HasPoll() {
+	if o.Kind == op.Ack && g.faults.Last().IsInRelay && w.HasPoll() {
 		isAtWork := func() bool { return p.IsBusy() || p.AwaitedPoll(false, time.Now()) != "" }
 		g.sleepWhile(p, func() bool { return isAtWork() && time.Now().Before(deadline) })
 		g.relay.WasIdle, w.Progress = !isAtWork(), time.Now()
 	}
-	d := w.HangTime(o)
+	d := w.HangTime(length, o)
 	if d == 0 {
 		return
 	}
 	w.Progress, deadline = time.Now().Add(d+w.Patience()), time.Now().Add(w.Patience())
 	// An acknowledgement that is known to come early is waited for, however slow the machine is.
-	isExpected := w.IsUnacknowledged && slices.Contains(g.faultFree.Works[g.fault.Message].Acks, op.Acknowledgement.First())
+	isExpected := w.IsUnacknowledged && slices.Contains(g.faultFree.Works[g.faults.Last().Message].Acks, op.Acknowledgement.First())
 	g.sleepWhile(p, func() bool {
 		return isExpected && p.work.Counts[op.Acknowledgement] == 0 && time.Now().Before(deadline)
 	})
@@ -124,7 +124,7 @@ func (g *program) attend(p *Process, w *work) error {
 			p.Advances(time.Now())
 		})
 		w.refusal = g.recordResponse(p, w, g.hidden(p.handle(p.ctx, w.Message)))
-		if g.fault.AwaitsNextMessage && g.fault.Message == w.Message && w.refusal == nil {
+		if last := g.lastFault(); last.AwaitsNextMessage && last.Message == w.Message && w.refusal == nil {
 			w.refusal = g.sendDuringFault(p, w.Message+1)
 		}
 	}
@@ -152,7 +152,7 @@ func (g *program) recordResponse(p *Process, w *work, err error) error {
 		g.trace.Event(p.name, "answers with the error: "+state.Short(err.Error()), "")
 	case w.Delivery == nil: // it was a request
 		effect := g.admit(p, op.Operation{Kind: op.Ack, Name: op.Acknowledgement, Text: "answers with a success"})
-		if effect.Before == op.Cut && g.fault.Operation == op.Acknowledgement.First() {
+		if effect.Before == op.Cut && g.faults.Last().Operation == op.Acknowledgement.First() {
 			return errEnded
 		}
 	}
@@ -164,8 +164,8 @@ func (g *program) sendDuringFault(p *Process, message int) error {
 	err := p.waitFor(func() (string, error) {
 		g.mu.Lock()
 		defer g.mu.Unlock()
-		if !g.fault.IsReached() {
-			return "make the step " + g.fault.Operation.String(), nil
+		if !g.faults.IsReached() {
+			return "make the step " + g.faults.Last().Operation.String(), nil
 		}
 		g.gets(p, message)
 		return "", nil
@@ -174,7 +174,7 @@ func (g *program) sendDuringFault(p *Process, message int) error {
 		err = p.handle(p.ctx, message)
 	}
 	g.locked(func() {
-		g.fault.AwaitsNextMessage = false
+		g.faults.NextMessageSent()
 		p.Advances(time.Now())
 	})
 	return err
@@ -203,7 +203,7 @@ func (g *program) restart() (*Process, error) {
 }
 
 func (g *program) perform(w *work) (refusal, err error) {
-	for restarts := 0; restarts <= 2*g.fault.Attempts; restarts++ {
+	for restarts := 0; restarts <= 2*g.faults.Attempts; restarts++ {
 		p, err := g.restart()
 		if err != nil {
 			return nil, err
@@ -238,7 +238,7 @@ func (g *program) settle(_ int, want []state.Snapshot) error {
 		p := g.current
 		g.mu.Lock()
 		w, steps := p.work, len(p.work.Operations)
-		g.watch.IsStranded = g.fault.IsInRelay && slices.ContainsFunc(differences, func(d state.Difference) bool { return g.watch.IsPolled(d.Source) })
+		g.watch.IsStranded = g.faults.Last().IsInRelay && slices.ContainsFunc(differences, func(d state.Difference) bool { return g.watch.IsPolled(d.Source) })
 		g.onlyRelays = true
 		g.mu.Unlock()
 		switch {
@@ -290,7 +290,7 @@ func (g *program) checkTime(c *call, multiple time.Duration) error {
 	if !p.hasOperated && g.watch.Learner == nil { // it is known to start, and many start at once
 		limit += 2 * g.watch.Timeout
 	}
-	if g.fault.Kind == fault.CutConnection || g.fault.Kind == fault.Rebalance { // a client may notice only when its long poll ends
+	if g.faults.Last().Kind.IsNoticedLate {
 		limit += g.watch.Timeout
 	}
 	if time.Since(c.began) <= limit || time.Since(g.watch.Progress) <= limit || g.isPreparing {
@@ -301,7 +301,7 @@ func (g *program) checkTime(c *call, multiple time.Duration) error {
 		p = g.turn
 	}
 	what, w, isFirst, last := p.missing, p.work, g.watch.Learner != nil, ""
-	isStarting, isCircling := (p.Phase == idle.Starting || w == nil) && !g.fault.HasStalled(), w != nil && w.Counts.Max() > g.fault.Failures.Max()+2
+	isStarting, isCircling := (p.Phase == idle.Starting || w == nil) && !g.faults.HasStalled(), w != nil && w.Counts.Max() > g.faults.Failures()+2
 	if w != nil && len(w.Operations) > 0 {
 		last = ". The last that has happened is: " + g.trace.LastLine()
 	}

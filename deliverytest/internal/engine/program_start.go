@@ -190,7 +190,7 @@ func (p *Process) exited(status string) {
 	defer r.mu.Unlock()
 	switch {
 	case p.Phase == idle.Ended: // the test has killed it
-	case r.fault.IsReached(), !p.signalled.IsZero(): // as after log.Fatal; a supervisor would start it again
+	case r.faults.IsReached(), !p.signalled.IsZero(): // as after log.Fatal; a supervisor would start it again
 		r.trace.Event(p.name, "exits with "+status, "")
 		p.end()
 	case p.work == nil && r.trace.HasPrinted("address already in use"):

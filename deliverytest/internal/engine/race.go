@@ -4,7 +4,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/fault"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/idle"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/judge"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
@@ -44,9 +43,12 @@ func (r *run) interleave(a, b *Process, first, second *work, mayMiss bool) (refu
 		case p == b && calls[1] == nil:
 			calls[1] = r.begin(b, second)
 		case !works && calls[1] == nil && !mayMiss:
-			return refusals, r.giveUp(judge.Unreached, r.fault.Missed())
+			return refusals, r.giveUp(judge.Unreached, r.faults.Missed())
 		case !works && calls[1] == nil:
-			r.locked(func() { r.fault.Phase, r.turn = fault.Over, b })
+			r.locked(func() {
+				r.faults.Skip()
+				r.turn = b
+			})
 		case !works && !rivalWorks:
 			return r.endRace(calls)
 		case r.checkTime(calls[0], 2) != nil:

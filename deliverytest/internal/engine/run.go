@@ -61,7 +61,7 @@ type run struct {
 	hasRelayed bool
 	clock      state.Clock
 	fixedPort  int
-	fault      fault.State
+	faults     fault.State
 	watch      idle.Watch
 	relay      judge.Relay
 	trace      judge.Trace
@@ -80,11 +80,11 @@ type system interface {
 	// The callers of these methods hold run.mu.
 
 	// statement returns what p asks for with s, and what happens to that.
-	statement(p *Process, o op.Operation) (idle.Request, fault.Kind)
+	statement(p *Process, o op.Operation) (idle.Request, fault.Effect)
 	// workFor returns the work that s belongs to. That is nil if s is no step, or has ended the run.
 	workFor(p *Process, o op.Operation) *work
 	// hang holds back s, so that what does not wait for it has its chance.
-	hang(p *Process, o op.Operation)
+	hang(p *Process, o op.Operation, length fault.Hang)
 	// task returns the call in which p does w, and finish is told its error. That returns what the broker or the client sees.
 	task(p *Process, w *work) func() error
 	finish(p *Process, w *work, err error) error
@@ -113,7 +113,7 @@ type system interface {
 func (t *Test) newRun(from *template) (*run, error) {
 	r := &run{Spec: t.Spec, machine: t.machine, pool: t.pool, traffic: &t.traffic, secrets: &t.secrets, placeholders: t.placeholders, outdated: t.outdated, isShared: t.isShared, over: make(chan struct{})}
 	r.open, r.states, r.deduplicated = map[serverKey]op.Server{}, map[string]*sharedState{}, map[[2]string]bool{}
-	r.changed.L, r.watch = &r.mu, idle.Watch{Profile: new(idle.Profile), Fault: &r.fault}
+	r.changed.L, r.watch = &r.mu, idle.Watch{Profile: new(idle.Profile), Faults: &r.faults}
 	r.clock = state.Clock{Epoch: t.pool.epoch, Began: time.Now()}
 	r.become(function{r}, 30*time.Second, 12)
 	if from == nil {
@@ -138,13 +138,20 @@ func (t *Test) newRun(from *template) (*run, error) {
 
 // become sets the subject, and the limits that the test has left to its defaults.
 func (r *run) become(s system, timeout time.Duration, attempts int) {
-	r.system, r.watch.Timeout, r.fault.Attempts = s, cmp.Or(r.Timeout, timeout), cmp.Or(r.Attempts, attempts)
+	r.system, r.watch.Timeout, r.faults.Attempts = s, cmp.Or(r.Timeout, timeout), cmp.Or(r.Attempts, attempts)
 }
 
 func (r *run) locked(f func()) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	f()
+}
+
+// lastFault returns the fault that the run's scenario tests.
+func (r *run) lastFault() fault.Injection {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.faults.Last()
 }
 
 // giveUp ends all processes, and returns the first problem of the run.
@@ -156,7 +163,7 @@ func (r *run) giveUp(kind judge.ProblemKind, text string) error {
 
 func (r *run) giveUpLocked(kind judge.ProblemKind, text string) error {
 	if r.problem == nil {
-		if kind == judge.TimedOut && r.fault.HasStalled() {
+		if kind == judge.TimedOut && r.faults.HasStalled() {
 			kind = judge.Stalled
 		}
 		if refusal := r.refusal(); refusal != "" {

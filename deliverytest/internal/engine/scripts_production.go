@@ -35,7 +35,7 @@ func (r *run) queueUp(messages []int, isSpoiled bool) (*work, error) {
 		}
 		return nil
 	})
-	if err == nil && r.fault.Kind == fault.Shutdown { // its way to stop may drop its subscription
+	if err == nil && r.lastFault().Kind.Then == fault.Terminate { // its way to stop may drop its subscription
 		r.locked(func() {
 			r.trace.Event(p.name, "gets SIGTERM while it is idle", "")
 			p.terminate()
@@ -96,7 +96,7 @@ func (r *run) poison(messages []int) ([]state.Snapshot, error) {
 	if err != nil {
 		return nil, err
 	}
-	r.locked(r.fault.Begin)
+	r.locked(r.faults.Begin)
 	r.isEnough = func() bool { return !r.differs(want) }
 	if _, err = r.system.perform(w); err == nil {
 		err = r.system.settle(0, want)
@@ -165,7 +165,7 @@ func (g *program) awaitRequest(p *Process, o op.Operation) {
 	if g.heldAtStart > longest || !g.sleepUnlocked(p, moment) || !g.machine.isOpen(port) {
 		return
 	}
-	g.trace.Operation(p.name, o.Text, g.fault.Kind.Remark)
+	g.trace.Operation(p.name, o.Text, g.faults.Last().Kind.Remark)
 	g.sleepWhile(p, func() bool {
 		return (p.work == nil || p.work.Counts[op.Acknowledgement] == 0) && g.heldAtStart+time.Since(began) < longest
 	})
@@ -233,13 +233,13 @@ func (r *run) afterChange(i int, change func(*link) (string, error)) ([]state.Sn
 	if err := r.replay(0, i); err != nil {
 		return nil, err
 	}
-	r.locked(r.fault.Begin)
+	r.locked(r.faults.Begin)
 	for _, l := range r.current.linksTo(isBroker) {
 		text, err := change(l)
 		if err != nil {
 			return nil, r.giveUp(judge.Misuse, fmt.Sprintf("disturbing %s: %v", l.backend.Name, err))
 		} else if text != "" {
-			r.locked(func() { r.trace.Event(judge.Nobody, text, r.fault.Kind.Remark) })
+			r.locked(func() { r.trace.Event(judge.Nobody, text, r.faults.Last().Kind.Remark) })
 		}
 	}
 	want := r.faultFree.after(i)

@@ -201,7 +201,7 @@ func (r *run) shiftTimes(by time.Duration) error {
 func (r *run) mayHoldLongLease(differences []state.Difference) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.fault.IsInRelay && !slices.Contains(r.clock.Shifts, aDay) &&
+	return r.faults.Last().IsInRelay && !slices.Contains(r.clock.Shifts, aDay) &&
 		slices.ContainsFunc(differences, func(d state.Difference) bool { return d.Kind != state.Missing && r.relay.Uses(d.Source, "") })
 }
 
@@ -271,7 +271,7 @@ func (r *run) tolerance() *judge.Tolerance {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return &judge.Tolerance{
-		Fault: r.fault, Relay: r.relay, FaultFree: r.faultFree.snapshots, Ignored: slices.Concat(r.Ignore, r.DeadLetters),
+		Faults: r.faults.Clone(), Relay: r.relay, FaultFree: r.faultFree.snapshots, Ignored: slices.Concat(r.Ignore, r.DeadLetters),
 		HasDeadLetter: r.deadLetters > 0, HasShiftedTimes: len(r.clock.Shifts) > 0,
 		HasLostConfirmation: slices.ContainsFunc(r.processes, func(p *Process) bool { return p.lostConfirmation }),
 	}

@@ -26,6 +26,38 @@ var (
 	reply = op.Operation{Kind: op.HTTPResponse, Server: "host", Name: optest.Name("answer to POST host")}
 )
 
+func newState(attempts int, faults ...Fault) *State {
+	s := &State{Attempts: attempts}
+	s.Add(faults...)
+	return s
+}
+
+// Users store these names in Accept.
+func TestNames(t *testing.T) {
+	const (
+		anyFault   = "crash, failure, outage, deadlock, rate limit, lost answer"
+		redelivery = anyFault + ", duplicate, late duplicate, overtaking, duplicate race"
+		all        = "crash, no confirmation, failure, outage, deadlock, late answer, rate limit, lost answer, broker restart, no queue, " +
+			"duplicate, late duplicate, order, late, overtaking, duplicate race, race, two relays, expired lock, " +
+			"backlog, unreadable message, shutdown, restart, first start, cut connection, rebalance"
+	)
+	for want, selects := range map[string]func(*Kind) bool{
+		anyFault:   func(k *Kind) bool { return k.IsNamed("fault") },
+		redelivery: func(k *Kind) bool { return k.IsNamed("redelivery") },
+		all:        func(k *Kind) bool { return k.Name != "" && k.IsNamed(k.Name) },
+	} {
+		var names []string
+		for _, kind := range Table {
+			if selects(kind) {
+				names = append(names, kind.Name)
+			}
+		}
+		if got := strings.Join(names, ", "); got != want {
+			t.Errorf("got %s\nwant %s", got, want)
+		}
+	}
+}
+
 // TestTable says which steps each row fits. Users store its name.
 func TestTable(t *testing.T) {
 	second := op.Operation{Kind: op.Write, Name: optest.Name("UPDATE c"), MayLoseTx: true}
@@ -42,12 +74,9 @@ func TestTable(t *testing.T) {
 		"broker restart":  {transient},
 		"no queue":        {unrouted},
 	}
-	if len(Table) != len(want) {
-		t.Errorf("the table has %d rows, and this test %d", len(Table), len(want))
-	}
 	for _, kind := range Table {
 		for _, o := range steps {
-			if fits := slices.ContainsFunc(want[kind.Name], func(w op.Operation) bool { return w.Name == o.Name }); kind.Fits(o) != fits {
+			if fits := slices.ContainsFunc(want[kind.Name], func(w op.Operation) bool { return w.Name == o.Name }); (kind.Fits != nil && kind.Fits(o)) != fits {
 				t.Errorf("%s fits %s: want %v", kind.Name, o.Name, fits)
 			}
 		}
@@ -57,33 +86,35 @@ func TestTable(t *testing.T) {
 func TestMeet(t *testing.T) {
 	words := map[string]string{"": "ok", "FAILS": "fails", "FAILS, and its session ends": "ends", AmbiguousFailure.Remark: "late", Crash.Remark: "crash", NoConfirmation.Remark: "lost", Pause.Remark: "paused"}
 	for _, test := range []struct {
-		name  string
-		fault Fault
-		steps []op.Operation
+		name   string
+		faults []Fault
+		steps  []op.Operation
 		// want has a word for each step, and then what is true of the fault.
 		want string
 	}{
-		{"no fault", Fault{}, []op.Operation{insert, ack}, "ok ok"},
-		{"another message", Fault{Kind: Crash, Message: 1, Operation: optest.ID("INSERT a")}, []op.Operation{insert}, "ok"},
-		{"a repeated step", Fault{Kind: Crash, Operation: optest.ID("INSERT a (2)")}, []op.Operation{insert, insert}, "ok crash injected"},
-		{"a pause", Fault{Kind: Pause, Operation: optest.ID("INSERT a")}, []op.Operation{insert, update}, "paused ok"},
-		{"a retry", Fault{Kind: Failure, Operation: optest.ID("INSERT a")}, []op.Operation{insert, insert, ack}, "fails ok ok injected sequel"},
-		{"an ignored error", Fault{Kind: Failure, Operation: optest.ID("INSERT a")}, []op.Operation{insert, publish, ack}, "fails ok ok injected swallowed"},
-		{"an ignored answer", Fault{Kind: AmbiguousFailure, Operation: optest.ID("INSERT a")}, []op.Operation{insert, ack}, "late ok injected swallowed"},
-		{"a loss is no error", Fault{Kind: NoConfirmation, Operation: optest.ID("publish u")}, []op.Operation{unconfirmed, ack}, "lost ok injected"},
-		{"the error of a relay", Fault{Kind: Failure, Operation: optest.ID("publish t")}, []op.Operation{poll, publish, ack}, "ok fails ok injected relay"},
-		{"an outage of one server", Fault{Kind: Outage, Operation: optest.ID("INSERT a")}, []op.Operation{insert, publish, update}, "ends ok fails injected sequel down"},
-		{"the end of an outage", Fault{Kind: Outage, Operation: optest.ID("INSERT a")}, []op.Operation{insert, update, insert, insert, insert}, "ends fails fails fails ok injected sequel"},
-		{"a woken relay", Fault{Kind: Crash, Operation: optest.ID("publish t (2)"), FailsFirst: optest.ID("publish t")}, []op.Operation{publish, insert, publish}, "fails ok crash injected"},
-		{"another first step", Fault{Kind: Failure, Operation: optest.ID("SELECT a"), IsAtFirst: true}, []op.Operation{unconfirmed, insert, insert}, "ok fails ok injected sequel"},
-		{"an outage without answers", Fault{Kind: Outage, Operation: optest.ID("publish t")}, []op.Operation{publish, unconfirmed}, "fails lost injected sequel down"},
+		{"no fault", nil, []op.Operation{insert, ack}, "ok ok"},
+		{"another message", []Fault{{Kind: Crash, Message: 1, Operation: optest.ID("INSERT a")}}, []op.Operation{insert}, "ok"},
+		{"a repeated step", []Fault{{Kind: Crash, Operation: optest.ID("INSERT a (2)")}}, []op.Operation{insert, insert}, "ok crash injected"},
+		{"a pause", []Fault{{Kind: Pause, Operation: optest.ID("INSERT a")}}, []op.Operation{insert, update}, "paused ok"},
+		{"a retry", []Fault{{Kind: Failure, Operation: optest.ID("INSERT a")}}, []op.Operation{insert, insert, ack}, "fails ok ok injected sequel"},
+		{"an ignored error", []Fault{{Kind: Failure, Operation: optest.ID("INSERT a")}}, []op.Operation{insert, publish, ack}, "fails ok ok injected swallowed"},
+		{"an ignored answer", []Fault{{Kind: AmbiguousFailure, Operation: optest.ID("INSERT a")}}, []op.Operation{insert, ack}, "late ok injected swallowed"},
+		{"a loss is no error", []Fault{{Kind: NoConfirmation, Operation: optest.ID("publish u")}}, []op.Operation{unconfirmed, ack}, "lost ok injected"},
+		{"the error of a relay", []Fault{{Kind: Failure, Operation: optest.ID("publish t")}}, []op.Operation{poll, publish, ack}, "ok fails ok injected relay"},
+		{"an outage of one server", []Fault{{Kind: Outage, Operation: optest.ID("INSERT a")}}, []op.Operation{insert, publish, update}, "ends ok fails injected sequel down"},
+		{"the end of an outage", []Fault{{Kind: Outage, Operation: optest.ID("INSERT a")}}, []op.Operation{insert, update, insert, insert, insert}, "ends fails fails fails ok injected sequel"},
+		{"a woken relay", []Fault{{Kind: Failure, Operation: optest.ID("publish t")}, {Kind: Crash, Operation: optest.ID("publish t (2)")}}, []op.Operation{publish, insert, publish}, "fails ok crash injected"},
+		{"a second fault waits for the first", []Fault{{Kind: Failure, Operation: optest.ID("publish t")}, {Kind: Crash, Operation: optest.ID("INSERT a")}}, []op.Operation{insert, publish}, "ok fails injected"},
+		{"a second fault during an outage", []Fault{{Kind: Outage, Operation: optest.ID("INSERT a")}, {Kind: Failure, Operation: optest.ID("publish t")}}, []op.Operation{insert, publish, update}, "ends fails fails injected down"},
+		{"another first step", []Fault{{Kind: Failure, Operation: optest.ID("SELECT a"), IsAtFirst: true}}, []op.Operation{unconfirmed, insert, insert}, "ok fails ok injected sequel"},
+		{"an outage without answers", []Fault{{Kind: Outage, Operation: optest.ID("publish t")}}, []op.Operation{publish, unconfirmed}, "fails lost injected sequel down"},
 	} {
-		f, w := &State{Fault: test.fault, Attempts: 3}, op.NewWork(0, false)
+		f, w := newState(3, test.faults...), op.NewWork(0, false)
 		var got []string
 		for _, o := range test.steps {
 			got = append(got, words[f.Meet(w, o, time.Time{}).Remark])
 		}
-		for i, isTrue := range []bool{f.IsInjected(), f.HasLaterOperation, f.IsDown(), f.IsSwallowed(), f.IsInRelay} {
+		for i, isTrue := range []bool{f.IsInjected(), f.Last().HasLaterOperation, f.IsDown(), f.IsSwallowed(), f.Last().IsInRelay} {
 			if isTrue {
 				got = append(got, []string{"injected", "sequel", "down", "swallowed", "relay"}[i])
 			}
@@ -95,12 +126,12 @@ func TestMeet(t *testing.T) {
 }
 
 func TestOutageStaysInItsWork(t *testing.T) {
-	f, w, start := &State{Fault: Fault{Kind: Outage, Operation: optest.ID("INSERT a")}, Attempts: 9}, op.NewWork(0, false), time.Unix(100, 0)
+	f, w, start := newState(9, Fault{Kind: Outage, Operation: optest.ID("INSERT a")}), op.NewWork(0, false), time.Unix(100, 0)
 	for _, seconds := range []time.Duration{0, 1, 5, 7} {
 		f.Meet(w, insert, start.Add(seconds*time.Second))
 	}
-	if effect := f.Meet(op.NewWork(0, false), insert, start); effect.GivesError() || f.Backoff != 4*time.Second {
-		t.Errorf("a redelivery meets %+v, and the backoff is %v", effect, f.Backoff)
+	if effect := f.Meet(op.NewWork(0, false), insert, start); effect.GivesError() || f.Backoff() != 4*time.Second {
+		t.Errorf("a redelivery meets %+v, and the backoff is %v", effect, f.Backoff())
 	}
 }
 
@@ -126,45 +157,45 @@ func TestOutageUsesUpDeliveries(t *testing.T) {
 		{"no limit", each(ms), 99, 0, 3, false},
 		{"high limit", each(ms), 99, 1 << 30, 3, false},
 	} {
-		f, w, now := &State{Fault: Fault{Kind: Outage, Operation: optest.ID("INSERT a")}, Attempts: 3}, op.NewWork(0, false), time.Unix(100, 0)
+		f, w, now := newState(3, Fault{Kind: Outage, Operation: optest.ID("INSERT a")}), op.NewWork(0, false), time.Unix(100, 0)
 		for effect := f.Meet(w, insert, now); effect.GivesError(); effect = f.Meet(w, insert, now) {
-			if f.Failures.Max() <= test.requeues {
+			if f.Failures() <= test.requeues {
 				f.Requeued(op.Requeue{Limit: test.limit}, now)
 			}
-			now = now.Add(test.pause(f.Failures.Max()))
+			now = now.Add(test.pause(f.Failures()))
 		}
-		if f.Failures.Max() != test.attempts || f.HasEndedByTime() != test.endsByTime {
-			t.Errorf("%s: it lasts for %d attempts, and HasEndedByTime is %v", test.name, f.Failures.Max(), f.HasEndedByTime())
+		if f.Failures() != test.attempts || f.HasEndedByTime() != test.endsByTime {
+			t.Errorf("%s: it lasts for %d attempts, and HasEndedByTime is %v", test.name, f.Failures(), f.HasEndedByTime())
 		}
 	}
 }
 
 func TestOutageOutlastsRetriesInEachDelivery(t *testing.T) {
 	const tries, limit = 5, 10
-	f, w, now := &State{Fault: Fault{Kind: Outage, Operation: optest.ID("INSERT a")}, Attempts: tries + 1}, op.NewWork(0, false), time.Unix(100, 0)
+	f, w, now := newState(tries+1, Fault{Kind: Outage, Operation: optest.ID("INSERT a")}), op.NewWork(0, false), time.Unix(100, 0)
 	for effect := f.Meet(w, insert, now); effect.GivesError(); effect = f.Meet(w, insert, now) {
-		if f.Failures.Max()%tries == 0 {
+		if f.Failures()%tries == 0 {
 			f.Requeued(op.Requeue{Limit: limit}, now)
 		}
 	}
-	if got := f.Failures.Max(); got < tries*limit {
+	if got := f.Failures(); got < tries*limit {
 		t.Errorf("it lasts for only %d attempts", got)
 	}
 }
 
 func TestMeetPoll(t *testing.T) {
-	f, w := &State{Fault: Fault{Kind: Failure, Operation: poll.Name.First()}}, op.NewWork(0, false)
+	f, w := newState(3, Fault{Kind: Failure, Operation: poll.Name.First()}), op.NewWork(0, false)
 	if got := []op.Verdict{f.MeetPoll(w, optest.Name("poll other")).Before, f.MeetPoll(w, poll.Name).Before, f.MeetPoll(w, poll.Name).Before}; !slices.Equal(got, []op.Verdict{op.Pass, op.Fail, op.Pass}) {
 		t.Errorf("got %v", got)
 	}
 }
 
 func TestMeetReturn(t *testing.T) {
-	f, w := &State{Fault: Fault{Kind: Crash, Operation: op.Acknowledgement.First()}}, op.NewWork(0, false)
+	f, w := newState(3, Fault{Kind: Crash, Operation: op.Acknowledgement.First()}), op.NewWork(0, false)
 	if !f.MeetReturn(w) || f.MeetReturn(w) {
 		t.Error("only the first return should crash")
 	}
-	f = &State{Fault: Fault{Kind: Failure, Operation: insert.Name.First()}}
+	f = newState(3, Fault{Kind: Failure, Operation: insert.Name.First()})
 	if f.Meet(w, insert, time.Time{}); f.MeetReturn(w) || !f.IsSwallowed() {
 		t.Error("nil after an error should count as swallowed")
 	}

@@ -2,185 +2,192 @@ package fault
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
-// A Fault is the one disturbance of a run. Its zero value is none.
-type Fault struct {
-	Kind      *Kind
-	Message   int
-	Operation op.ID
-	// AwaitsNextMessage is set if the step hangs until the next message has been sent.
-	AwaitsNextMessage bool
-	// IsOptional is set if the run may lack the step, since no undisturbed run has shown what a service does in its situation.
-	IsOptional bool
-	// IsAtFirst is set if the first step with an answer takes the place of Step, since a batch may have other steps than one message.
-	IsAtFirst bool
-	// FailsFirst, if set, is an earlier step that fails once, so that a relay has work.
-	FailsFirst op.ID
-	// Lock is the one that a [Lapse] takes from the process.
-	Lock string
-}
-
-// A Phase says how far a fault has got.
-type Phase int
-
-const (
-	Pending Phase = iota
-	Active        // its step has come
-	Over          // it has ended, or its step is not needed
-)
-
-// A State follows a fault through its run.
+// A State follows the faults of one run. The zero State has no faults.
+//
+// The faults are injected in order: each waits until all earlier faults have been injected.
+// The last fault is the one that the scenario tests. An earlier fault leads the service to an
+// operation that the fault-free run lacks, as a failed publish gives work to a fallback relay.
 type State struct {
-	Fault
-	// Attempts is how often a step must fail to end an outage, which is more than most bounded retries
-	// allow. It does not end by time, since a slow machine would then pass a service that gives up.
+	// Attempts is how often an operation must fail to end an outage. It should exceed the limit of
+	// most bounded retries. An outage does not end by time, because a service that gives up would
+	// then pass on a slow machine.
 	Attempts int
-	Phase    Phase
-	// IsInRelay reports whether the step belongs to a relay.
-	IsInRelay bool
-	// HasLaterOperation reports whether its work has gone on to use its server, so that an outage differs from a failure.
-	HasLaterOperation bool
-	// Failures counts the failures of each step, and Backoff is the longest time between two.
-	Failures op.Counts
-	Backoff  time.Duration
-	// HasFailedFirst reports whether the step FailsFirst has done so.
-	HasFailedFirst bool
-
-	deliveries deliveries
-
-	work                          *op.Work
-	server                        string
-	lastFailure                   time.Time
-	isAcknowledged, isSessionLost bool
+	// Injections has an element for each fault of the scenario.
+	Injections []Injection
 }
 
-// Meet adds s to w, and returns what happens to it. That is the zero Kind for most steps.
-func (f *State) Meet(w *op.Work, o op.Operation, now time.Time) (effect Kind) {
-	id := w.Add(o)
-	if f.IsAtFirst && f.Awaits(w) && o.Kind != op.Ack && hasResponse(o) {
-		f.Operation = id
+// Add appends faults that have not been injected yet.
+func (s *State) Add(faults ...Fault) {
+	for _, f := range faults {
+		s.Injections = append(s.Injections, Injection{Fault: f})
 	}
-	switch {
-	case id == f.FailsFirst && f.Awaits(w) && !f.HasFailedFirst:
-		f.HasFailedFirst = true
-		return *Failure
-	case f.reaches(w, id):
-		// Only the first refusal ends a session. Drivers repeat a statement by themselves on a dead one, which would count as an attempt.
-		if f.server, effect = o.Server, *f.Kind; effect.Then == KeepFailing && o.IsStatement() {
-			effect.Before, effect.Remark, f.isSessionLost = op.Down, "FAILS, and its session ends", true
-		}
-	case f.IsInjected() && f.work == w && f.server == o.Server:
-		f.HasLaterOperation = true
-		if f.IsDown() {
-			effect = *f.Kind
+}
+
+// Clone returns a copy of s whose phases do not change when the run goes on.
+func (s *State) Clone() State {
+	return State{Attempts: s.Attempts, Injections: slices.Clone(s.Injections)}
+}
+
+// Last returns the fault that the scenario tests. Without faults, it returns a zero Injection
+// whose Kind has no effect.
+func (s *State) Last() Injection {
+	if len(s.Injections) == 0 {
+		return Injection{Fault: Fault{Kind: new(Kind)}}
+	}
+	return s.Injections[len(s.Injections)-1]
+}
+
+// next returns the first pending fault, or nil if there is none.
+func (s *State) next() *Injection {
+	for i := range s.Injections {
+		if s.Injections[i].Phase == Pending {
+			return &s.Injections[i]
 		}
 	}
-	if effect.GivesError() && !hasResponse(o) {
-		effect = *NoConfirmation
-	}
-	if effect.GivesError() || effect.Before == op.Lose || effect.Before == op.Misroute {
-		f.recordFailure(o, now)
-	}
-	if o.Name == op.Acknowledgement && w.Counts[o.Name] == 1 && f.work == w {
-		f.isAcknowledged = f.Failures != nil && !f.IsInRelay && f.Operation.Occurrence == 1 && w.Counts[f.Operation.Name] == 1 // a handler's step has failed, and was not made again
-	}
-	return effect
+	return nil
 }
 
-// MeetPoll returns what happens to a round of a poll, which is no step unless it finds work.
-func (f *State) MeetPoll(w *op.Work, name op.Name) Kind {
-	if f.reaches(w, name.First()) {
-		return *f.Kind
+func (s *State) has(is func(*Injection) bool) bool {
+	for i := range s.Injections {
+		if is(&s.Injections[i]) {
+			return true
+		}
 	}
-	return Kind{}
+	return false
 }
 
-// MeetReturn is told that a function has returned nil for w. It reports whether the process crashes there.
-func (f *State) MeetReturn(w *op.Work) (crashes bool) {
-	f.isAcknowledged = f.isAcknowledged || f.IsInjected() && f.work == w
-	return f.reaches(w, op.Acknowledgement.First())
+// Meet adds o to w, and returns what happens to o. That is the zero Effect for most operations.
+// An operation meets at most one fault.
+func (s *State) Meet(w *op.Work, o op.Operation, now time.Time) Effect {
+	w.Add(o)
+	o = w.Operations[len(w.Operations)-1]
+	for i := range s.Injections {
+		f := &s.Injections[i]
+		effect := f.meet(w, o, s.Attempts, now)
+		if effect != (Effect{}) || f.Phase == Pending {
+			return effect
+		}
+	}
+	return Effect{}
 }
 
-// reaches reports whether the named step of w is the one for f, and records that.
-func (f *State) reaches(w *op.Work, id op.ID) bool {
-	if !f.Awaits(w) || f.Operation != id {
-		return false
+// MeetPoll returns what happens to one round of a background query. The round is not added to w,
+// since a poll counts as an operation only when it finds work.
+func (s *State) MeetPoll(w *op.Work, name op.Name) Effect {
+	if f := s.next(); f != nil && f.isAt(w, name.First()) {
+		return f.inject(w)
 	}
-	f.Phase, f.work, f.IsInRelay = Active, w, w.HasPolled()
-	return true
+	return Effect{}
 }
 
-func (f *State) recordFailure(o op.Operation, now time.Time) {
-	isFirst := f.Failures == nil
-	if isFirst {
-		f.Failures = op.Counts{}
-	} else {
-		f.Backoff = max(f.Backoff, now.Sub(f.lastFailure))
+// MeetReturn is told that the handler of an in-process test has returned nil for w. The return
+// stands for the acknowledgement. MeetReturn reports whether the process crashes there.
+func (s *State) MeetReturn(w *op.Work) (crashes bool) {
+	for i := range s.Injections {
+		if f := &s.Injections[i]; f.isInjected() && f.work == w {
+			f.isAcknowledged = true
+		}
 	}
-	f.Failures[o.Name]++
-	f.lastFailure = now
-	if !isFirst {
-		f.endIfDue()
+	return s.MeetPoll(w, op.Acknowledgement).Then == Kill
+}
+
+// Requeued is told that a consumer has sent its message back to the broker. That may end an outage.
+func (s *State) Requeued(r op.Requeue, now time.Time) {
+	for i := range s.Injections {
+		if f := &s.Injections[i]; f.isDown() {
+			f.deliveries.add(r, f.failures.Max(), now)
+			f.endIfDue(s.Attempts)
+		}
 	}
 }
 
-// endIfDue ends an outage that has had its attempts, unless those are so quick that the broker's limit is at stake.
-func (f *State) endIfDue() {
-	switch d, attempts := &f.deliveries, f.Failures.Max(); {
-	case attempts < f.Attempts: // a bounded retry may still give up
-	case !d.areLimited(): // the broker will not drop the message, or has done so
+// Begin records that a script has injected the next fault, which has no operation.
+func (s *State) Begin() { s.next().Phase = Active }
+
+// Skip records that the run goes on without the next fault, since its operation has not come.
+// It does nothing if no fault is pending.
+func (s *State) Skip() {
+	if f := s.next(); f != nil {
 		f.Phase = Over
-	case attempts-d.attempts >= max(d.most+1, f.Attempts-1): // the consumer now tries in place, or lets the broker wait
-		f.Phase = Over
-	case d.paused() >= briefOutage: // it has outlasted the outage
-		f.Phase = Over
 	}
 }
 
-// Requeued implements that of [op.Gate].
-func (f *State) Requeued(r op.Requeue, now time.Time) {
-	if f.IsDown() {
-		f.deliveries.add(r, f.Failures.Max(), now)
-		f.endIfDue()
+// NextMessageSent records that the test has sent the message for which an operation hangs.
+func (s *State) NextMessageSent() {
+	for i := range s.Injections {
+		s.Injections[i].AwaitsNextMessage = false
 	}
 }
 
-// HasEndedByTime reports whether an outage has ended because the consumer seemed to pause, so that a quicker machine might have lost the message.
-func (f *State) HasEndedByTime() bool {
-	d := &f.deliveries
-	return f.Phase == Over && d.areLimited() && d.paused() >= briefOutage && d.skipped < briefOutage
+// Awaits reports whether the next fault is still to come in w.
+func (s *State) Awaits(w *op.Work) bool {
+	f := s.next()
+	return f != nil && f.awaits(w)
 }
 
-// Begin starts a fault that has no step.
-func (f *State) Begin() { f.Phase = Active }
+// AwaitsOperation is like [State.Awaits], but is false for a fault between operations.
+func (s *State) AwaitsOperation(w *op.Work) bool { return s.Awaits(w) && !s.next().Operation.IsZero() }
 
-// HasStalled reports whether a program that makes no progress now has shown a harm. In an outage it has, if it has never come back.
-func (f *State) HasStalled() bool {
-	return f.IsReached() && (f.Kind.MayStall || f.IsDown() && f.Failures.Max() == 1 && f.isSessionLost)
-}
+// IsPending reports whether any fault is still to come.
+func (s *State) IsPending() bool { return s.next() != nil }
 
-// Awaits reports whether the step of f is still to come in w.
-func (f *State) Awaits(w *op.Work) bool {
-	return f.Kind != nil && !f.IsReached() && f.Message == w.Message
-}
+// IsReached reports whether the run has faults, and has reached all of them.
+func (s *State) IsReached() bool { return len(s.Injections) > 0 && !s.IsPending() }
 
-// IsReached reports whether the step of f has come.
-func (f *State) IsReached() bool { return f.Phase != Pending }
-
-// IsInjected reports whether a step has failed or hung, or a process has crashed.
-func (f *State) IsInjected() bool { return f.HasFailedFirst || f.IsReached() && !f.Kind.IsRace() }
+// IsInjected reports whether an operation has failed or hung, or a process has crashed.
+// The pause of a race does not count.
+func (s *State) IsInjected() bool { return s.has((*Injection).isInjected) }
 
 // IsDown reports whether an outage is going on.
-func (f *State) IsDown() bool { return f.Phase == Active && f.Kind.Then == KeepFailing }
+func (s *State) IsDown() bool { return s.has((*Injection).isDown) }
 
-// IsSwallowed reports whether the service has got an error, and has acknowledged its message all the same.
-func (f *State) IsSwallowed() bool { return f.isAcknowledged && f.Kind.GivesError() }
+// IsSwallowed reports whether the last fault has given the service an error, and the service has
+// acknowledged its message all the same.
+func (s *State) IsSwallowed() bool {
+	f := s.Last()
+	return f.isAcknowledged && f.Kind.GivesError()
+}
 
-// Missed describes a fault whose step has not come.
-func (f *State) Missed() string {
-	return fmt.Sprintf("the step %q of the undisturbed run did not come this time, so this run shows nothing", f.Operation)
+// Failures returns the highest number of times that one fault has made one operation fail.
+func (s *State) Failures() (n int) {
+	for _, f := range s.Injections {
+		n = max(n, f.failures.Max())
+	}
+	return n
+}
+
+// Backoff returns the longest time that the service has waited between two failures of one fault.
+func (s *State) Backoff() (longest time.Duration) {
+	for _, f := range s.Injections {
+		longest = max(longest, f.backoff)
+	}
+	return longest
+}
+
+// HasEndedByTime reports whether an outage has ended only because the consumer seemed to pause
+// for long enough. On a less busy machine, the same consumer might have lost its message.
+func (s *State) HasEndedByTime() bool {
+	return s.has(func(f *Injection) bool {
+		d := &f.deliveries
+		return f.Phase == Over && d.areLimited() && d.paused() >= briefOutage && d.skipped < briefOutage
+	})
+}
+
+// HasStalled reports whether a program that makes no progress now has shown a bug. In an outage,
+// that is so if the program has not tried again since it lost its session.
+func (s *State) HasStalled() bool {
+	f := s.Last()
+	hasNotRetried := f.isDown() && f.isSessionLost && f.failures.Max() == 1
+	return s.IsReached() && (f.Kind.MayStall || hasNotRetried)
+}
+
+// Missed describes a run in which the operation of the last fault has not come.
+func (s *State) Missed() string {
+	return fmt.Sprintf("the step %q of the undisturbed run did not come this time, so this run shows nothing", s.Last().Operation)
 }

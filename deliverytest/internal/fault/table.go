@@ -1,117 +1,169 @@
-// Package fault lists what can go wrong at a step, and follows the one fault of a run.
 package fault
 
 import "github.com/deliverylint/deliverylint/deliverytest/internal/op"
 
-// Table lists the faults that each step gets if they fit it, in the order of their trials.
-var Table = []*Kind{Crash, NoConfirmation, Failure, Outage, Deadlock, AmbiguousFailure, RateLimit, LostResponse, BrokerRestart, NoQueue}
-
-// The rows of [Table].
-var (
-	Crash = &Kind{
-		Name: "crash", When: "the process crashes before %[1]s", Remark: "the process CRASHES before this",
-		Fits: holdsWork, Before: op.Cut, Then: Kill,
-	}
-	NoConfirmation = &Kind{
-		Name: "no confirmation", When: "%[1]s does not reach %[2]s", Remark: "is LOST; the publisher has asked for no confirmation",
-		Fits: func(o op.Operation) bool { return !hasResponse(o) }, Before: op.Lose,
-	}
-	Failure = &Kind{
-		Name: "failure", When: "%[1]s fails once", Remark: "FAILS",
-		Fits: canFail, Before: op.Fail,
-	}
-	Outage = &Kind{
-		Name: "outage", When: "%[2]s refuses each step from %[1]s on", Remark: "FAILS",
-		Fits: func(o op.Operation) bool { return holdsWork(o) && canFail(o) }, Before: op.Fail, Then: KeepFailing,
-	}
-	Deadlock = &Kind{
-		Name: "deadlock", When: "%[1]s is the victim of a deadlock", Remark: "meets a DEADLOCK, which rolls back its transaction",
-		Fits: func(o op.Operation) bool { return o.MayLoseTx }, Before: op.Deadlock,
-	}
-	AmbiguousFailure = &Kind{
-		Name: "late answer", When: "%[1]s takes effect, but its caller gets an error", Remark: "TAKES EFFECT, but its answer is lost",
-		Fits: takesEffect, After: op.Fail, MayStall: true,
-	}
-	RateLimit = &Kind{
-		Name: "rate limit", When: "%[1]s gets the status 429 once", Remark: "gets the status 429, TOO MANY REQUESTS",
-		Fits: func(o op.Operation) bool { return o.Kind == op.HTTPRead || o.Kind == op.HTTPWrite }, Before: op.Throttle,
-	}
-	LostResponse = &Kind{
-		Name: "lost answer", When: "the %[1]s is lost", Remark: "is LOST, and the connection is cut",
-		Fits: op.Is(op.HTTPResponse), Before: op.Fail,
-	}
-	BrokerRestart = &Kind{
-		Name: "broker restart", When: "%[2]s restarts just after %[1]s", Remark: "is confirmed, but LOST before the broker has stored it",
-		Fits: func(o op.Operation) bool { return o.Risk == op.Transient }, Before: op.Lose,
-	}
-	NoQueue = &Kind{
-		Name: "no queue", When: "the consumer's queue is not bound yet at %[1]s", Remark: "NO QUEUE takes this",
-		Fits: func(o op.Operation) bool { return o.IsUnrouted && hasResponse(o) }, Before: op.Misroute,
-	}
-)
-
-// These only change the timing. The plays with two processes or two messages choose their steps.
-var (
-	Pause       = &Kind{Remark: "PAUSED before this", Then: Yield}
-	ExpiredLock = &Kind{Remark: "PAUSED before this, and its lock is DELETED by a third replica, which had stalled until its own had expired", Then: Yield}
-	Hold        = &Kind{Before: op.Hold} // the other process has its turn between a write and its commit
-	Delay       = &Kind{Remark: "HANGS", Then: Hang}
-	Slow        = &Kind{Remark: "is SLOW", Then: Hang}
-)
-
-// These have plays of their own. A shutdown comes during a step, and the others between steps.
-var (
-	Shutdown         = &Kind{Name: "shutdown", Remark: "HANGS for a while, and the process gets SIGTERM", Then: Terminate}
-	CutConnection    = &Kind{Name: "cut connection", Remark: "the connections are CUT", MayStall: true}
-	Rebalance        = &Kind{Name: "rebalance", Remark: "REBALANCE", MayStall: true}
-	FirstStart       = &Kind{Name: "first start", Remark: "is SLOW, and the port is open"}
-	MalformedMessage = &Kind{Name: "unreadable message", MayStall: true}
-)
-
-// takesEffect is true for a step that cannot be rolled back, and that has an answer. HTTP has a step for that.
-func takesEffect(o op.Operation) bool {
-	return o.Kind == op.Commit || o.Kind == op.Wrapped || o.Kind == op.Publish && hasResponse(o) || o.Autocommits && o.Kind != op.Poll
+// Table lists every kind of fault. The scenarios of one operation are in the order of this table.
+var Table = []*Kind{
+	Crash, NoConfirmation, Failure, Outage, Deadlock, AmbiguousFailure, RateLimit, LostResponse, BrokerRestart, NoQueue,
+	Duplicate, LateDuplicate, Order, Late, Overtaking,
+	DuplicateRace, Race, TwoRelays, ExpiredLock,
+	Backlog, MalformedMessage, Shutdown, Restart, FirstStart, CutConnection, Rebalance,
+	Pause, Hold, Delay,
 }
 
-// holdsWork is false for a poll, before which a relay has nothing in its hands.
+// The faults that are tried at each operation that they fit.
+var (
+	// Crash kills the process before an operation reaches its server.
+	Crash = &Kind{
+		Name: "crash", Class: AnyFault, Fits: holdsWork, When: "the process crashes before %[1]s",
+		Effect: Effect{Before: op.Cut, Hang: UntilOthersGoOn, Then: Kill, Remark: "the process CRASHES before this"},
+	}
+	// NoConfirmation loses a publish for which the client has asked for no confirmation.
+	NoConfirmation = &Kind{
+		Name: "no confirmation", Fits: lacksResponse, When: "%[1]s does not reach %[2]s",
+		Effect: Effect{Before: op.Lose, Remark: "is LOST; the publisher has asked for no confirmation"},
+	}
+	// Failure makes an operation fail once.
+	Failure = &Kind{
+		Name: "failure", Class: AnyFault, Fits: canFail, When: "%[1]s fails once",
+		Effect: Effect{Before: op.Fail, Remark: "FAILS"},
+	}
+	// Outage makes a server fail from an operation on, for more attempts than a bounded retry makes.
+	Outage = &Kind{
+		Name: "outage", Class: AnyFault, Fits: canStartOutage, When: "%[2]s refuses each step from %[1]s on",
+		Effect:   Effect{Before: op.Fail, Then: KeepFailing, Remark: "FAILS"},
+		Prolongs: Failure,
+	}
+	// Deadlock makes a statement the victim of a deadlock, which rolls back its whole transaction.
+	Deadlock = &Kind{
+		Name: "deadlock", Class: AnyFault, Fits: mayLoseTx, When: "%[1]s is the victim of a deadlock",
+		Effect: Effect{Before: op.Deadlock, Remark: "meets a DEADLOCK, which rolls back its transaction"},
+	}
+	// AmbiguousFailure lets an operation take effect, but gives its caller an error. That is like a
+	// crash after the operation, in a process that lives on without its connection.
+	AmbiguousFailure = &Kind{
+		Name: "late answer", Fits: takesEffect, When: "%[1]s takes effect, but its caller gets an error",
+		Effect:   Effect{After: op.Fail, Remark: "TAKES EFFECT, but its answer is lost"},
+		Repeats:  []*Kind{Crash, Failure, CutConnection},
+		MayStall: true,
+	}
+	// RateLimit answers an HTTP request once with the status 429.
+	RateLimit = &Kind{
+		Name: "rate limit", Class: AnyFault, Fits: isHTTPRequest, When: "%[1]s gets the status 429 once",
+		Effect: Effect{Before: op.Throttle, Remark: "gets the status 429, TOO MANY REQUESTS"},
+	}
+	// LostResponse cuts the connection after an HTTP request has taken effect.
+	LostResponse = &Kind{
+		Name: "lost answer", Class: AnyFault, Fits: op.Is(op.HTTPResponse), When: "the %[1]s is lost",
+		Effect: Effect{Before: op.Fail, Remark: "is LOST, and the connection is cut"},
+	}
+	// BrokerRestart loses a publish that the broker has confirmed, but has kept only in memory.
+	BrokerRestart = &Kind{
+		Name: "broker restart", Fits: isTransient, When: "%[2]s restarts just after %[1]s",
+		Effect: Effect{Before: op.Lose, Remark: "is confirmed, but LOST before the broker has stored it"},
+	}
+	// NoQueue lets no queue take a publish that is meant for the queue of another service.
+	NoQueue = &Kind{
+		Name: "no queue", Fits: needsForeignQueue, When: "the consumer's queue is not bound yet at %[1]s",
+		Effect: Effect{Before: op.Misroute, Remark: "NO QUEUE takes this"},
+	}
+)
+
+// The faults in which messages come again, or in another order.
+var (
+	// Duplicate delivers a message again right after it was acknowledged.
+	Duplicate = &Kind{Name: "duplicate", Class: Redelivery, IsPlainDuplicate: true}
+	// LateDuplicate delivers a message again after all later messages.
+	LateDuplicate = &Kind{Name: "late duplicate", Class: Redelivery}
+	// Order delivers the messages in another order.
+	Order = &Kind{Name: "order"}
+	// Late delivers a message after a later message, where it should change nothing.
+	Late = &Kind{Name: "late"}
+	// Overtaking gives a program its next message while an operation for the previous message hangs.
+	Overtaking = &Kind{Name: "overtaking", Class: Redelivery}
+)
+
+// The faults in which two replicas run at once.
+var (
+	// DuplicateRace gives the same message to two replicas.
+	DuplicateRace = &Kind{Name: "duplicate race", Class: Redelivery, RacesHandlers: true}
+	// Race gives two different messages to two replicas.
+	Race = &Kind{Name: "race", RacesHandlers: true, IsAcceptedByName: true}
+	// TwoRelays lets the relays of two replicas read the same rows.
+	TwoRelays = &Kind{Name: "two relays"}
+	// ExpiredLock pauses a replica as [Pause] does, and deletes a lock that the replica holds.
+	ExpiredLock = &Kind{Name: "expired lock", Effect: Effect{
+		Then:   Yield,
+		Remark: "PAUSED before this, and its lock is DELETED by a third replica, which had stalled until its own had expired",
+	}}
+)
+
+// The faults that a program meets in production, around its starts and stops.
+var (
+	// Backlog starts a program while several messages wait, and makes its first operation slow.
+	Backlog = &Kind{Name: "backlog", Effect: Effect{Hang: ForOnePeriod, Remark: "is SLOW"}}
+	// MalformedMessage puts a message that cannot be decoded in front of a valid message.
+	MalformedMessage = &Kind{Name: "unreadable message", Repeats: []*Kind{Duplicate}, MayStall: true, AddsMessage: true}
+	// Shutdown sends SIGTERM to a program during an operation.
+	Shutdown = &Kind{Name: "shutdown", Effect: Effect{
+		Hang: ForOnePeriod, Then: Terminate, Remark: "HANGS for a while, and the process gets SIGTERM",
+	}}
+	// Restart crashes a program, which then starts beside the data of an earlier message. A start
+	// may change data on purpose. This kind has its own name, so that an Accept for such a change
+	// does not hide the wrong results of other crashes.
+	Restart = &Kind{Name: "restart", Repeats: []*Kind{Crash}}
+	// FirstStart sends a request to a server that is still setting up a new database.
+	FirstStart = &Kind{Name: "first start", Effect: Effect{Remark: "is SLOW, and the port is open"}, SlowsStart: true}
+	// CutConnection restarts the broker under an idle program.
+	// Whether a publish meets the broken connection is left to chance.
+	CutConnection = &Kind{
+		Name: "cut connection", Effect: Effect{Remark: "the connections are CUT"},
+		Repeats: []*Kind{Failure, NoConfirmation, Crash}, MayStall: true, IsNoticedLate: true,
+	}
+	// Rebalance tells the consumer group of an idle program to rebalance.
+	Rebalance = &Kind{
+		Name: "rebalance", Effect: Effect{Remark: "REBALANCE"},
+		Repeats: []*Kind{Duplicate}, MayStall: true, IsNoticedLate: true,
+	}
+)
+
+// The faults that only change the timing for a scenario of another kind, and so have no name.
+var (
+	// Pause stops a process before an operation, while the other process of a race goes on.
+	Pause = &Kind{Effect: Effect{Then: Yield, Remark: "PAUSED before this"}}
+	// Hold stops a write before it commits, while the other process of a race goes on.
+	Hold = &Kind{Effect: Effect{Before: op.Hold}}
+	// Delay holds back an operation until the next message has come.
+	Delay = &Kind{Effect: Effect{Hang: UntilNextMessage, Remark: "HANGS"}}
+)
+
+// takesEffect reports whether o cannot be rolled back, and has a response. It is false for an
+// HTTP request, whose response is a separate operation.
+func takesEffect(o op.Operation) bool {
+	switch o.Kind {
+	case op.Commit, op.Wrapped:
+		return true
+	case op.Publish:
+		return !lacksResponse(o)
+	}
+	return o.Autocommits && o.Kind != op.Poll
+}
+
+// holdsWork reports whether a process has unfinished work before o. A relay has none before its poll.
 func holdsWork(o op.Operation) bool { return o.Kind != op.Poll }
 
-// hasResponse is false for a step that can only be lost.
-func hasResponse(o op.Operation) bool { return o.Risk != op.Unconfirmed }
+// lacksResponse reports whether o is a publish without a confirmation, which can only be lost.
+func lacksResponse(o op.Operation) bool { return o.Risk == op.Unconfirmed }
 
-// canFail is also false for an answer, which comes after the effect.
-func canFail(o op.Operation) bool { return hasResponse(o) && o.Kind != op.HTTPResponse }
+// canFail reports whether the caller of o can get an error before o has any effect.
+func canFail(o op.Operation) bool { return !lacksResponse(o) && o.Kind != op.HTTPResponse }
 
-// A Kind is one thing that can go wrong.
-type Kind struct {
-	// Name is a part of the names of subtests and acceptances. Users store it, so it never changes.
-	Name string
-	// When is the format of a clause, given the name of the step and that of its server. Remark marks the step in the story.
-	When, Remark string
-	Fits         func(op.Operation) bool
-	// Before is the verdict on the step, and After that on its answer.
-	Before, After op.Verdict
-	Then          FollowUp
-	// MayStall is set if a program that then makes no progress has shown a harm, and not just left a doubt.
-	MayStall bool
-}
+func canStartOutage(o op.Operation) bool { return holdsWork(o) && canFail(o) }
 
-// A FollowUp is what else happens at the step of a fault.
-type FollowUp int
+func mayLoseTx(o op.Operation) bool { return o.MayLoseTx }
 
-const (
-	Continue    FollowUp = iota
-	KeepFailing          // so do the later steps of the same work on the same server
-	Kill                 // the step hangs for a while, and then the process ends
-	Hang                 // the step hangs until the next message has come
-	Terminate            // the process is told to stop, and the step hangs for a while
-	Yield                // another process has its turn first
-)
+func isHTTPRequest(o op.Operation) bool { return o.Kind == op.HTTPRead || o.Kind == op.HTTPWrite }
 
-// IsRace reports whether k interleaves two processes.
-func (k *Kind) IsRace() bool { return k == Pause || k == ExpiredLock || k == Hold }
+func isTransient(o op.Operation) bool { return o.Risk == op.Transient }
 
-// GivesError reports whether the code under test gets an error that it could ignore.
-func (k *Kind) GivesError() bool {
-	return k != nil && (k.Before == op.Fail || k.Before == op.Throttle || k.Before == op.Down || k.Before == op.Deadlock || k.After == op.Fail)
-}
+func needsForeignQueue(o op.Operation) bool { return o.IsUnrouted && !lacksResponse(o) }

@@ -24,7 +24,7 @@ type process struct {
 }
 
 func start(t *testing.T, h *Profile, mode Mode) *process {
-	w := &Watch{Profile: h, Fault: new(fault.State), Mode: mode, Timeout: timeout}
+	w := &Watch{Profile: h, Faults: new(fault.State), Mode: mode, Timeout: timeout}
 	return &process{Tracker: w.NewTracker(), T: t, now: time.Unix(1000, 0)}
 }
 
@@ -172,7 +172,10 @@ func TestQuiet(t *testing.T) {
 		{name: "after one, with the usual result", watch: Watch{IsUnacknowledged: true, Mode: Replay}, want: Reaction},
 	} {
 		w, now := &test.watch, time.Unix(1000, 0)
-		w.Profile, w.Fault, w.Timeout = &Profile{lag: test.lag}, &fault.State{Fault: fault.Fault{Kind: test.fault, Message: test.message, Operation: optest.ID("a")}}, timeout
+		w.Profile, w.Faults, w.Timeout = &Profile{lag: test.lag}, new(fault.State), timeout
+		if test.fault != nil {
+			w.Faults.Add(fault.Fault{Kind: test.fault, Message: test.message, Operation: optest.ID("a")})
+		}
 		p := w.NewTracker()
 		p.Work = op.NewWork(0, false)
 		if p.Acts(now); p.BecomesIdle(1, p.Quiet(), now.Add(test.want-1)) || !p.BecomesIdle(1, p.Quiet(), now.Add(test.want)) {
@@ -332,12 +335,12 @@ func TestHangTime(t *testing.T) {
 	p.Acknowledges(p.now.Add(4 * time.Second))
 	w := p.watch
 	for kind, want := range map[op.Kind]time.Duration{op.Ack: 0, op.Publish: 6 * time.Second, op.Write: 6*time.Second + Reaction} {
-		if got := w.HangTime(op.Operation{Kind: kind}); got != want {
+		if got := w.HangTime(fault.Crash.Hang, op.Operation{Kind: kind}); got != want {
 			t.Errorf("kind %d: got %v, want %v", kind, got, want)
 		}
 	}
-	if w.Fault.Kind = fault.Delay; w.HangTime(op.Operation{Kind: op.Publish}) != Reaction || w.String() != "an acknowledgement that takes up to 4s" {
-		t.Errorf("got %v for a delay, and %q", w.HangTime(op.Operation{}), w)
+	if w.HangTime(fault.Delay.Hang, op.Operation{Kind: op.Publish}) != Reaction || w.String() != "an acknowledgement that takes up to 4s" {
+		t.Errorf("got %v for a delay, and %q", w.HangTime(fault.Delay.Hang, op.Operation{}), w)
 	}
 }
 
@@ -352,7 +355,8 @@ func TestHurry(t *testing.T) {
 	}
 	p.gets()
 	check(time.Minute, false, false) // before a fault, it gets no help
-	p.watch.Fault.Kind, p.watch.Fault.Phase = fault.Crash, fault.Active
+	p.watch.Faults.Add(fault.Fault{Kind: fault.Crash})
+	p.watch.Faults.Begin()
 	check(0, true, false)
 	check(time.Second, false, false)
 	p.Work.Counts[optest.Name(insert)] = 4

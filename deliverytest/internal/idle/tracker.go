@@ -233,7 +233,7 @@ func (t *Tracker) AwaitedPoll(isBlocked bool, now time.Time) string {
 // in the result. But if no result is known, or a fault waits for the relay, the first poll does not count.
 func (t *Tracker) isThrough(shape string) bool {
 	r, spare := t.roundOf(shape), 0
-	if isAwaited := t.watch.Mode == FaultFree || t.watch.Fault.Awaits(t.Work); isAwaited && !t.Work.HasPolled() {
+	if isAwaited := t.watch.Mode == FaultFree || t.watch.Faults.Awaits(t.Work); isAwaited && !t.Work.HasPolled() {
 		spare = 1
 	}
 	return r.empty > spare || r.count > spare+1
@@ -242,7 +242,7 @@ func (t *Tracker) isThrough(shape string) bool {
 // Quiet returns how long a program must have been silent to be at rest.
 func (t *Tracker) Quiet() time.Duration {
 	switch w := t.watch; {
-	case w.Fault.Awaits(t.Work) && !w.Fault.Operation.IsZero() && !w.HoldsRelay: // a run that ends before its fault shows nothing
+	case w.Faults.AwaitsOperation(t.Work) && !w.HoldsRelay: // a run that ends before its fault shows nothing
 		return w.Patience()
 	case w.IsUnacknowledged && w.Mode != Replay: // silence is the only sign that it is done
 		return w.Timeout/10 + 2*w.lag
@@ -250,7 +250,7 @@ func (t *Tracker) Quiet() time.Duration {
 		return 2*w.lag + Reaction
 	case w.Mode == FaultFree: // it may turn out to work on
 		return Reaction
-	case w.Fault.Kind != nil && !w.Fault.IsReached(): // a program may leave out a step if its messages come faster than they did undisturbed
+	case w.Faults.IsPending(): // a program may leave out a step if its messages come faster than they did undisturbed
 		return Reaction
 	case w.IsUnacknowledged: // the run goes on to wait for the usual result
 		return Reaction
@@ -273,12 +273,12 @@ func (t *Tracker) BecomesIdle(event int, quiet time.Duration, now time.Time) boo
 // by letting the broker's timeout expire, or by letting stored times age.
 func (t *Tracker) Hurry(now time.Time) (expire, shift bool) {
 	const silence, repeats = time.Second, 4
-	w, f := t.watch, t.watch.Fault
+	w, f := t.watch, t.watch.Faults
 	if f.IsReached() && now.Sub(t.Last) > silence && now.Sub(t.expired) > silence {
 		expire, t.expired = true, now
 	}
 	// It may be trying again until the lease or the lock of an earlier delivery has ended.
-	if f.IsInjected() && w.shifted != t.Work && t.Work.Counts.Max() >= f.Failures.Max()+repeats && now.Sub(w.Progress) > 2*silence {
+	if f.IsInjected() && w.shifted != t.Work && t.Work.Counts.Max() >= f.Failures()+repeats && now.Sub(w.Progress) > 2*silence {
 		shift, w.shifted = true, t.Work
 	}
 	return expire, shift

@@ -45,7 +45,7 @@ type Watch struct {
 	*Profile
 	// Learner is set if the run adds to the habits. Otherwise it only reads them.
 	Learner *Learner
-	Fault   *fault.State
+	Faults  *fault.State
 	Mode    Mode
 	Timeout time.Duration
 	// Progress is the last time that the run has got further, and has not gone round in circles.
@@ -66,7 +66,7 @@ type Watch struct {
 
 // Slack returns how much longer than usual the program may be silent: its loops are slow, it backs off, or it waits for an answer.
 func (w *Watch) Slack() time.Duration {
-	return 2*w.period() + 2*w.lag + 3*w.Fault.Backoff + w.ResponseDelay
+	return 2*w.period() + 2*w.lag + 3*w.Faults.Backoff() + w.ResponseDelay
 }
 
 // Patience returns the time after which silence confirms a wrong result.
@@ -79,11 +79,11 @@ func (w *Watch) Patience() time.Duration {
 
 // HangTime returns how long s is held back, mostly before a crash. What does not wait for it has its chance
 // meanwhile: an early acknowledgement, a periodic commit, or the mark of a relay that has not waited for its publish.
-func (w *Watch) HangTime(o op.Operation) time.Duration {
+func (w *Watch) HangTime(hang fault.Hang, o op.Operation) time.Duration {
 	switch {
-	case w.Fault.Kind == fault.Delay: // the message that overtakes it must be stored
+	case hang == fault.UntilNextMessage:
 		return Reaction
-	case w.Fault.Kind == fault.Slow, w.Fault.Kind == fault.Shutdown: // a program may take up its next message, or its signal, only in a loop
+	case hang == fault.ForOnePeriod:
 		return ShortPeriod
 	case o.Kind == op.Ack: // nothing is left that could come too early
 		return 0

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/deliverytest/internal/fault"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/plan"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
@@ -20,63 +21,81 @@ type symptom struct {
 	wrongResult
 	family string
 	runs   []*failure
-	checks []string
+	kinds  []*fault.Kind
 }
 
 // A cause is a group of symptoms.
 type cause []*symptom
 
-// checkOf returns the check under which the named harm of f is reported: one that its trial repeats, if that shows the harm too.
-func (j *Judge) checkOf(f *failure, name string) string {
-	for _, check := range f.Also {
+// kindOf returns the check under which the named harm of f is reported: one that its trial repeats, if that shows the harm too.
+func (j *Judge) kindOf(f *failure, name string) *fault.Kind {
+	for _, kind := range f.RepeatedKinds() {
 		if slices.ContainsFunc(j.failed, func(other *failure) bool {
-			return other.Check == check && slices.ContainsFunc(other.wrongResults, func(h wrongResult) bool { return h.name == name })
+			return other.Kind == kind && slices.ContainsFunc(other.wrongResults, func(h wrongResult) bool { return h.name == name })
 		}) {
-			return check
+			return kind
 		}
 	}
-	return f.Check
+	return f.Kind
 }
 
 // familyOf returns the same name for the checks under which one bug does the same harm.
 func (j *Judge) familyOf(f *failure, h wrongResult) string {
-	isShownBy := func(class []string, h wrongResult) bool {
+	isShownBy := func(is func(*fault.Kind) bool, h wrongResult) bool {
 		return slices.ContainsFunc(j.failed, func(f *failure) bool {
-			return slices.Contains(class, f.Check) && slices.ContainsFunc(f.wrongResults, func(other wrongResult) bool { return other.name == h.name })
+			return is(f.Kind) && slices.ContainsFunc(f.wrongResults, func(other wrongResult) bool { return other.name == h.name })
 		})
 	}
 	// The loser of a race does its work again, and so shows what a redelivery does. Any other harm of a race is a bug of its own.
-	check, hasOwnHarm := j.checkOf(f, h.name), slices.ContainsFunc(f.wrongResults, func(h wrongResult) bool { return !isShownBy(checksOf[anyFault], h) })
-	isOfAgain := h.Kind == state.Extra || h.Kind == state.Duplicate || isShownBy([]string{plan.DuplicateCheck}, h) || check != plan.RaceCheck && !hasOwnHarm
-	switch isRace := strings.HasSuffix(check, plan.RaceCheck); {
+	kind := j.kindOf(f, h.name)
+	isRedelivery := kind.IsIn(fault.Redelivery)
+	hasOwnHarm := slices.ContainsFunc(f.wrongResults, func(h wrongResult) bool { return !isShownBy(isAnyFault, h) })
+	isOfAgain := h.Kind == state.Extra || h.Kind == state.Duplicate || isShownBy(isPlainDuplicate, h) || isRedelivery && !hasOwnHarm
+	switch {
 	case h.isLastUse, h.name == earlyAck:
 		return ""
-	case isRace && isOfAgain, !isRace && slices.Contains(checksOf[redelivery], check):
-		return redelivery
+	case kind.RacesHandlers && isOfAgain, !kind.RacesHandlers && isRedelivery:
+		return fault.Redelivery.String()
 	}
-	return check
+	return kind.Name
 }
+
+func isAnyFault(k *fault.Kind) bool { return k.IsIn(fault.AnyFault) }
+
+func isPlainDuplicate(k *fault.Kind) bool { return k.IsPlainDuplicate }
 
 // A nature tells apart the symptoms of different bugs.
 type nature struct{ isCopy, isLastUse, isDoubt, isOfAgain bool }
 
 func (s *symptom) nature() nature {
-	return nature{s.Kind == state.Duplicate, s.isLastUse, s.isDoubt(), slices.Contains(s.checks, plan.DuplicateCheck)}
+	return nature{s.Kind == state.Duplicate, s.isLastUse, s.isDoubt(), slices.ContainsFunc(s.kinds, isPlainDuplicate)}
 }
 
 // class returns the narrowest names for the checks that show s.
 func (s *symptom) class() string {
-	checks := s.checks
-	others := func(class string) []string {
-		return slices.DeleteFunc(slices.Clone(checks), func(check string) bool { return slices.Contains(checksOf[class], check) })
+	faults := 0
+	for _, kind := range s.kinds {
+		if isAnyFault(kind) {
+			faults++
+		}
 	}
-	switch faults := len(checks) - len(others(anyFault)); {
-	case faults > 0 && slices.Contains(checks, plan.DuplicateCheck):
-		checks = append([]string{redelivery}, others(redelivery)...)
+	class := fault.NoClass
+	switch {
+	case faults > 0 && slices.ContainsFunc(s.kinds, isPlainDuplicate):
+		class = fault.Redelivery
 	case faults > 1:
-		checks = append([]string{anyFault}, others(anyFault)...)
+		class = fault.AnyFault
 	}
-	return strings.Join(checks, ", ")
+	var names []string
+	if class != fault.NoClass {
+		names = append(names, class.String())
+	}
+	for _, kind := range s.kinds {
+		if class == fault.NoClass || !kind.IsIn(class) {
+			names = append(names, kind.Name)
+		}
+	}
+	return strings.Join(names, ", ")
 }
 
 // shareCause reports whether one bug explains both symptoms.
@@ -102,7 +121,7 @@ func (j *Judge) Causes() (reports []string) {
 			if i < 0 {
 				i, symptoms = len(symptoms), append(symptoms, &symptom{wrongResult: h, family: family})
 			}
-			symptoms[i].runs, symptoms[i].checks = addNew(symptoms[i].runs, f), addNew(symptoms[i].checks, j.checkOf(f, h.name))
+			symptoms[i].runs, symptoms[i].kinds = addNew(symptoms[i].runs, f), addNew(symptoms[i].kinds, j.kindOf(f, h.name))
 		}
 	}
 	for len(symptoms) > 0 {
@@ -130,7 +149,7 @@ func (j *Judge) report(c cause) string {
 		own := slices.DeleteFunc(slices.Clone(f.wrongResults), func(h wrongResult) bool {
 			return !slices.ContainsFunc(c, func(s *symptom) bool { return s.name == h.name && slices.Contains(s.runs, f) })
 		})
-		isRepetition := !slices.ContainsFunc(own, func(h wrongResult) bool { return j.checkOf(f, h.name) == f.Check })
+		isRepetition := !slices.ContainsFunc(own, func(h wrongResult) bool { return j.kindOf(f, h.name) == f.Kind })
 		if runs += min(1, len(own)); len(own) > len(wrongResults) && (!isRepetition || shown == nil) {
 			shown, wrongResults = f, own
 		}
@@ -162,7 +181,7 @@ func (c cause) advice() (lines []string) {
 			ignorable = addNew(ignorable, name)
 		}
 		classes, wrongResults[s.class()] = addNew(classes, s.class()), append(wrongResults[s.class()], s.name)
-		hasExtra = hasExtra || s.Kind == state.Extra && s.runs[0].Fault.Kind != nil && !slices.Concat(s.runs[0].Want...).Writes(s.Source, "")
+		hasExtra = hasExtra || s.Kind == state.Extra && len(s.runs[0].Faults) > 0 && !slices.Concat(s.runs[0].Want...).Writes(s.Source, "")
 	}
 	for i, class := range classes {
 		classes[i] += ": " + strings.Join(wrongResults[class], ", ")

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/deliverytest/internal/fault"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/plan"
 )
 
@@ -33,7 +34,11 @@ type Judge struct {
 }
 
 // A hiddenResult is one that a check has shown in a run which an acceptance names as a whole.
-type hiddenResult struct{ what, check, wrongResult string }
+type hiddenResult struct {
+	what        string
+	kind        *fault.Kind
+	wrongResult string
+}
 
 // A failure is a run with harms that nothing accepts. pattern is the value of -run that repeats it.
 type failure struct {
@@ -72,8 +77,8 @@ func (j *Judge) Decide(t *plan.Scenario, o *Outcome, pattern string) (v Verdict)
 	}
 	left := slices.DeleteFunc(j.wrongResultsOf(t, o), func(h wrongResult) bool {
 		_, ok := use(func(what string) bool {
-			return covers(what, t.Check, h) || slices.ContainsFunc(t.Also, func(check string) bool {
-				return covers(what, check, h) || slices.Contains(j.hidden, hiddenResult{what, check, h.name})
+			return covers(what, t.Kind, h) || slices.ContainsFunc(t.RepeatedKinds(), func(kind *fault.Kind) bool {
+				return covers(what, kind, h) || slices.Contains(j.hidden, hiddenResult{what, kind, h.name})
 			})
 		})
 		return ok
@@ -83,7 +88,7 @@ func (j *Judge) Decide(t *plan.Scenario, o *Outcome, pattern string) (v Verdict)
 	}
 	if a, ok := use(func(what string) bool { return coversRun(what, t, o) }); ok {
 		for _, h := range left {
-			j.hidden = addNew(j.hidden, hiddenResult{a.What, t.Check, h.name})
+			j.hidden = addNew(j.hidden, hiddenResult{a.What, t.Kind, h.name})
 		}
 		return v
 	}

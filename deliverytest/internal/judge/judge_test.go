@@ -22,7 +22,11 @@ type run struct {
 
 // at returns a run that has the named differences. One that ends with a sign is a number that is too high or too low.
 func at(check string, kind *fault.Kind, step string, differences ...string) run {
-	r := run{&plan.Scenario{Check: check, When: "WHEN", Fault: fault.Fault{Kind: kind, Operation: optest.ID(step)}}, new(Outcome)}
+	named := fault.Table[slices.IndexFunc(fault.Table, func(k *fault.Kind) bool { return k.Name == check })]
+	r := run{&plan.Scenario{Kind: named, When: "WHEN"}, new(Outcome)}
+	if kind != nil {
+		r.Faults = []fault.Fault{{Kind: kind, Operation: optest.ID(step)}}
+	}
 	for _, name := range differences {
 		d := state.Difference{Name: name, Text: name}
 		switch {

@@ -31,17 +31,17 @@ func (r Relay) maySendTwice(f *fault.State, topic string) bool {
 	publishes := slices.ContainsFunc(r.Operations, op.Is(op.Publish))
 	sendsThere := slices.ContainsFunc(r.Operations, func(o op.Operation) bool { return o.Message.Topic == topic })
 	switch {
-	case !f.IsReached() && !f.HasFailedFirst, r.WasIdle:
+	case !f.IsReached() && !f.IsInjected(), r.WasIdle:
 		return false
 	case r.IsConcurrent && publishes && !sendsThere:
 		return false
-	case f.IsInjected() && f.IsInRelay: // the fault may have come between a publish and its mark
+	case f.IsInjected() && f.Last().IsInRelay: // the fault may have come between a publish and its mark
 		return true
-	case f.Kind == fault.AmbiguousFailure && sendsThere: // a handler has left to the relay what it took for unsent
+	case f.Last().Kind.IsAmbiguous() && sendsThere: // a handler has left to the relay what it took for unsent
 		return true
 	case !r.IsConcurrent:
 		return false
-	case !f.IsInRelay: // a relay may be at any point when the handler meets a fault or is paused; a loop that sends nothing is none
+	case !f.Last().IsInRelay: // a relay may be at any point when the handler meets a fault or is paused; a loop that sends nothing is none
 		return publishes || r.ReadsOutbox
 	case r.HasLostClaim: // the paused relay has given up its claim, so that its rival may take the row
 		return true
@@ -61,8 +61,8 @@ func (r Relay) Uses(table, text string) bool {
 
 // An Tolerance knows what has happened in a run.
 type Tolerance struct {
-	Fault fault.State
-	Relay Relay
+	Faults fault.State
+	Relay  Relay
 	// FaultFree holds the results of the undisturbed run, and Ignored the patterns that the test leaves out.
 	FaultFree []state.Snapshot
 	Ignored   []string
@@ -76,7 +76,7 @@ type Tolerance struct {
 
 // hasFailed reports whether a step may have failed. That is so in a race too, since one of a program that is paused may time out.
 func (a *Tolerance) hasFailed() bool {
-	return a.Fault.IsInjected() || a.Fault.IsReached() && a.Relay.IsConcurrent
+	return a.Faults.IsInjected() || a.Faults.IsReached() && a.Relay.IsConcurrent
 }
 
 // isUsual reports whether the undisturbed run writes a field, or with an empty one a source.
@@ -120,13 +120,13 @@ func (a *Tolerance) Differences(diff func(want, got state.Snapshot) []state.Diff
 func (a *Tolerance) whyTolerated(d state.Difference) string {
 	isRelays := func(text string) bool { return a.hasFailed() && a.Relay.Uses(d.Source, text) }
 	switch column, _, _ := strings.Cut(d.Field, "."); {
-	case d.Kind == state.Duplicate && d.HasID && a.Relay.maySendTwice(&a.Fault, strings.TrimPrefix(d.Source, state.TopicPrefix)):
+	case d.Kind == state.Duplicate && d.HasID && a.Relay.maySendTwice(&a.Faults, strings.TrimPrefix(d.Source, state.TopicPrefix)):
 		return "which a relay sends with the same ID"
 	case d.Kind == state.Duplicate && d.HasNamedID && a.HasLostConfirmation:
 		return "which a client sends again with the same ID"
-	case a.Fault.Kind == fault.MalformedMessage && (d.Kind == state.Extra || d.Kind == state.Duplicate && !a.isUsual(d.Source, "")):
+	case a.Faults.Last().Kind.AddsMessage && (d.Kind == state.Extra || d.Kind == state.Duplicate && !a.isUsual(d.Source, "")):
 		return "which an unreadable message has left"
-	case d.Kind == state.Missing && a.Fault.IsInjected() && a.Fault.IsInRelay && a.HasDeadLetter:
+	case d.Kind == state.Missing && a.Faults.IsInjected() && a.Faults.Last().IsInRelay && a.HasDeadLetter:
 		return "for which the relay has kept a dead letter"
 	case d.Kind == state.Missing && a.HasShiftedTimes && a.Relay.Uses(d.Source, "DELETE "):
 		return "which a loop has deleted when time had passed"

@@ -34,15 +34,15 @@ func TestAllowance(t *testing.T) {
 	expiring := entry("redis:lock", state.ExpiresField, "true")
 	payment := state.Entry{Source: "publish:t", Row: state.Row{"cents": "450"}}
 	after := func(kind *fault.Kind, isInRelay bool) fault.State {
-		return fault.State{Fault: fault.Fault{Kind: kind}, Phase: fault.Active, IsInRelay: isInRelay}
+		return fault.State{Injections: []fault.Injection{{Fault: fault.Fault{Kind: kind}, Phase: fault.Active, IsInRelay: isInRelay}}}
 	}
 	steps := []op.Operation{
 		op.Publishing(op.Message{Topic: "t"}, op.NoRisk),
 		{Kind: op.Write, Name: optest.Name("relay UPDATE outbox (2)"), Shape: "UPDATE outbox SET tries = tries +"}, {Kind: op.Poll, Name: optest.Name("DELETE inbox")},
 	}
 	concurrent := Relay{IsConcurrent: true, Operations: steps}
-	inRelay := Tolerance{Fault: after(fault.Crash, true), Relay: Relay{Operations: steps}}
-	inHandler := Tolerance{Fault: after(fault.Crash, false)}
+	inRelay := Tolerance{Faults: after(fault.Crash, true), Relay: Relay{Operations: steps}}
+	inHandler := Tolerance{Faults: after(fault.Crash, false)}
 	for _, test := range []struct {
 		name string
 		Tolerance
@@ -55,19 +55,19 @@ func TestAllowance(t *testing.T) {
 		{name: "a copy without an ID", Tolerance: inRelay, right: R{payment}, got: R{payment, payment}, want: "copies of t"},
 		{name: "a copy with the ID of its entity", Tolerance: inRelay, right: R{event, entry("publish:t", "body", "2")}, got: R{event, entry("publish:t", "body", "2"), event}, want: "copies of t"},
 		{name: "a copy after a function's crash", Tolerance: inHandler, want: "copies of t"},
-		{name: "a copy after a program's crash", Tolerance: Tolerance{Fault: after(fault.Crash, false), Relay: concurrent}},
-		{name: "a copy although the relay was at rest", Tolerance: Tolerance{Fault: after(fault.Crash, true), Relay: Relay{WasIdle: true}}, want: "copies of t"},
-		{name: "a copy from a program without a relay", Tolerance: Tolerance{Fault: after(fault.Crash, false), Relay: Relay{IsConcurrent: true}}, want: "copies of t"},
-		{name: "a copy on another topic", Tolerance: Tolerance{Fault: after(fault.Crash, true), Relay: concurrent}, right: R{entry("publish:u", "n", "1")}, got: R{entry("publish:u", "n", "1"), entry("publish:u", "n", "1")}, want: "copies of u"},
-		{name: "a copy from a rival", Tolerance: Tolerance{Fault: after(fault.Pause, true), Relay: Relay{IsConcurrent: true, HasRivalPublished: true}}, want: "copies of t"},
-		{name: "a copy after a lapsed claim", Tolerance: Tolerance{Fault: after(fault.Pause, true), Relay: Relay{IsConcurrent: true, HasRivalPublished: true, HasLostClaim: true}}},
-		{name: "a copy from the paused relay", Tolerance: Tolerance{Fault: after(fault.Pause, true), Relay: concurrent}},
+		{name: "a copy after a program's crash", Tolerance: Tolerance{Faults: after(fault.Crash, false), Relay: concurrent}},
+		{name: "a copy although the relay was at rest", Tolerance: Tolerance{Faults: after(fault.Crash, true), Relay: Relay{WasIdle: true}}, want: "copies of t"},
+		{name: "a copy from a program without a relay", Tolerance: Tolerance{Faults: after(fault.Crash, false), Relay: Relay{IsConcurrent: true}}, want: "copies of t"},
+		{name: "a copy on another topic", Tolerance: Tolerance{Faults: after(fault.Crash, true), Relay: concurrent}, right: R{entry("publish:u", "n", "1")}, got: R{entry("publish:u", "n", "1"), entry("publish:u", "n", "1")}, want: "copies of u"},
+		{name: "a copy from a rival", Tolerance: Tolerance{Faults: after(fault.Pause, true), Relay: Relay{IsConcurrent: true, HasRivalPublished: true}}, want: "copies of t"},
+		{name: "a copy after a lapsed claim", Tolerance: Tolerance{Faults: after(fault.Pause, true), Relay: Relay{IsConcurrent: true, HasRivalPublished: true, HasLostClaim: true}}},
+		{name: "a copy from the paused relay", Tolerance: Tolerance{Faults: after(fault.Pause, true), Relay: concurrent}},
 
-		{name: "a copy after an unreadable message", Tolerance: Tolerance{Fault: after(fault.MalformedMessage, false)}, want: "copies of t"},
-		{name: "its own traces", Tolerance: Tolerance{Fault: after(fault.MalformedMessage, false)}, got: R{row, event, entry("publish:u", "n", "1"), entry("publish:u", "n", "1")}},
+		{name: "a copy after an unreadable message", Tolerance: Tolerance{Faults: after(fault.MalformedMessage, false)}, want: "copies of t"},
+		{name: "its own traces", Tolerance: Tolerance{Faults: after(fault.MalformedMessage, false)}, got: R{row, event, entry("publish:u", "n", "1"), entry("publish:u", "n", "1")}},
 
 		{name: "a lost event", Tolerance: inRelay, got: R{row}, want: "missing publish:t"},
-		{name: "a parked event", Tolerance: Tolerance{Fault: after(fault.Failure, true), HasDeadLetter: true}, got: R{row}},
+		{name: "a parked event", Tolerance: Tolerance{Faults: after(fault.Failure, true), HasDeadLetter: true}, got: R{row}},
 
 		{name: "attempts after a fault", Tolerance: inHandler, got: R{row, event, entry("attempts", "n", "1")}},
 		{name: "attempts without one", got: R{row, event, entry("attempts", "n", "1")}, want: "extra attempts"},

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/deliverytest/internal/fault"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/plan"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/words"
@@ -17,15 +18,7 @@ const (
 	ignoredErrors = "ignored errors"
 	// earlyAck names the doubt about a program that gives no sign of having handled a message.
 	earlyAck = "early acknowledgement"
-
-	// These stand for several checks.
-	anyFault, redelivery = "fault", "redelivery"
 )
-
-var checksOf = map[string][]string{
-	anyFault:   {"crash", "failure", "outage", "deadlock", "rate limit", "lost answer"},
-	redelivery: {plan.DuplicateCheck, "late duplicate", "duplicate race", "crash", "failure", "outage", "deadlock", "rate limit", "lost answer", "overtaking"},
-}
 
 // A wrongResult is one thing that is wrong with an outcome. Unless it is a problem or a doubt, it is a difference.
 type wrongResult struct {
@@ -39,7 +32,7 @@ func (j *Judge) wrongResultsOf(t *plan.Scenario, o *Outcome) (wrongResults []wro
 	switch {
 	case o.Err != nil:
 		return []wrongResult{{name: string(o.problem()), text: o.Err.Error()}}
-	case len(o.Differences) == 0 && j.AcksEarly && t.Fault.Kind == nil:
+	case len(o.Differences) == 0 && j.AcksEarly && len(t.Faults) == 0:
 		// After a fault, the right result shows that the work is done. Otherwise it may be what a pending duplicate will spoil.
 		return []wrongResult{{name: earlyAck, text: "the program acknowledges before its work or not at all, so that nothing shows when that is done"}}
 	}
@@ -79,27 +72,26 @@ func (h wrongResult) isDoubt() bool {
 // covers reports whether an acceptance names h in a run of the given check.
 //
 // Its form is "CHECK, CHECK: HARM, HARM; CHECK: HARM". Copies and the early acknowledgement may also stand alone, for each check.
-func covers(what, check string, h wrongResult) bool {
+func covers(what string, kind *fault.Kind, h wrongResult) bool {
 	if what == h.name && (h.Kind == state.Duplicate || h.name == earlyAck) {
 		return true
 	}
-	isCheck := func(name string) bool { return name == check || slices.Contains(checksOf[name], check) }
 	isHarm := func(name string) bool { return name != "" && (name == h.name || name == h.Name) }
 	return slices.ContainsFunc(append(strings.Split(what, "; "), what), func(clause string) bool {
 		checks, wrongResults, _ := strings.Cut(clause, ": ")
-		return slices.ContainsFunc(strings.Split(checks, ", "), isCheck) && slices.ContainsFunc(append(strings.Split(wrongResults, ", "), wrongResults), isHarm)
+		return slices.ContainsFunc(strings.Split(checks, ", "), kind.IsNamed) && slices.ContainsFunc(append(strings.Split(wrongResults, ", "), wrongResults), isHarm)
 	})
 }
 
 // coversRun reports whether an acceptance names a whole run, whatever its harms: by its step, or by a kind of bug.
 func coversRun(what string, t *plan.Scenario, o *Outcome) bool {
-	switch what {
-	case ignoredErrors:
+	switch {
+	case what == ignoredErrors:
 		return o.IsSwallowed
-	case plan.RaceCheck:
-		return t.Check == plan.RaceCheck
-	case anyFault + strings.TrimPrefix(t.Label(), t.Check):
-		return slices.Contains(checksOf[anyFault], t.Check)
+	case what == t.Kind.Name && t.Kind.IsAcceptedByName:
+		return true
+	case what == fault.AnyFault.String()+t.Place():
+		return t.Kind.IsIn(fault.AnyFault)
 	}
-	return t.Fault.Kind != nil && what == t.Label()
+	return len(t.Faults) > 0 && what == t.Label()
 }

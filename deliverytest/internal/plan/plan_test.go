@@ -178,7 +178,7 @@ func TestSecondHandler(t *testing.T) {
 func TestOutages(t *testing.T) {
 	outage := func(ref *FaultFreeRun) *Scenario {
 		scenarios, _ := Scenarios(Requests, ref)
-		return scenarios[slices.IndexFunc(scenarios, func(t *Scenario) bool { return t.Check == "outage" })]
+		return scenarios[slices.IndexFunc(scenarios, func(t *Scenario) bool { return t.Kind.Name == "outage" })]
 	}
 	if got := outage(function(1, []string{"SELECT a"})); got.IsLong || got.Shorter.Label() != "failure at SELECT a" || got.When != "the database refuses each step from SELECT a on" {
 		t.Errorf("for a function, got %+v", got)

@@ -11,9 +11,6 @@ import (
 // This file lists the trials for what happens to a service in operation: backlogs, deployments and broken connections.
 // Each gets one run at the step where it matters most, and not one at each step.
 
-// BacklogCheck is that of several messages in the hands of one process.
-const BacklogCheck = "backlog"
-
 // production returns those trials. Most need a second message, and a sign that it has been handled.
 func (p planner) production() []*Scenario {
 	if len(p.Works) < 2 || p.AcksEarly {
@@ -30,22 +27,22 @@ func (p planner) consumerBacklogs() (scenarios []*Scenario) {
 		return nil
 	}
 	// Which of two messages a program takes up first is left to chance, and any that fails may come again with the other.
-	also := []string{DuplicateCheck, "duplicate race", RaceCheck, "overtaking", fault.Crash.Name}
-	add := func(check string, kind *fault.Kind, when string, messages ...int) {
+	repeats := []*fault.Kind{fault.Duplicate, fault.DuplicateRace, fault.Race, fault.Overtaking, fault.Crash}
+	add := func(kind *fault.Kind, when string, messages ...int) {
 		scenarios = append(scenarios, &Scenario{
-			Check: check, Also: also, Subject: BacklogCheck, When: fmt.Sprintf(when, first.Handler[at].ID()),
-			Script: Backlog, Messages: messages, Swap: 1, Fault: fault.Fault{Kind: kind, Operation: first.Handler[at].ID(), IsAtFirst: true, IsOptional: true}, IsLong: true,
+			Kind: kind, Repeats: repeats, Subject: "backlog", When: fmt.Sprintf(when, first.Handler[at].ID()),
+			Script: Backlog, Messages: messages, Swap: 1, Faults: []fault.Fault{{Kind: kind, Operation: first.Handler[at].ID(), IsAtFirst: true, IsOptional: true}}, IsLong: true,
 		})
 	}
-	add(BacklogCheck, fault.Slow, "messages 1, 2 and a duplicate of 2 wait in the broker, and the first %s is slow", 0, 1, 1)
-	add(fault.Failure.Name, fault.Failure, "messages 1 and 2 wait in the broker, and the first %s fails", 0, 1)
+	add(fault.Backlog, "messages 1, 2 and a duplicate of 2 wait in the broker, and the first %s is slow", 0, 1, 1)
+	add(fault.Failure, "messages 1 and 2 wait in the broker, and the first %s fails", 0, 1)
 	if !p.LacksSignals {
-		add(fault.Shutdown.Name, fault.Shutdown, "messages 1 and 2 wait in the broker, and the process is told to stop during %s", 0, 1)
+		add(fault.Shutdown, "messages 1 and 2 wait in the broker, and the process is told to stop during %s", 0, 1)
 	}
 	if second.Delivery.Malformed() != "" {
 		scenarios = append(scenarios, &Scenario{
-			Check: fault.MalformedMessage.Name, Also: []string{DuplicateCheck}, Subject: BacklogCheck, When: "an unreadable message waits before message 1",
-			Script: Poison, Messages: []int{1, 0}, Fault: fault.Fault{Kind: fault.MalformedMessage},
+			Kind: fault.MalformedMessage, Subject: "backlog", When: "an unreadable message waits before message 1",
+			Script: Poison, Messages: []int{1, 0}, Faults: []fault.Fault{{Kind: fault.MalformedMessage}},
 		})
 	}
 	return scenarios
@@ -60,9 +57,9 @@ func (p planner) relayBacklogs() (scenarios []*Scenario) {
 	o := p.Works[0].Relay[sends(p.Works[0])]
 	add := func(kind *fault.Kind, id op.ID, when string) {
 		scenarios = append(scenarios, &Scenario{
-			Check: kind.Name, Also: []string{fault.Crash.Name}, Subject: "relay's " + BacklogCheck,
+			Kind: kind, Repeats: []*fault.Kind{fault.Crash}, Subject: "relay's backlog",
 			When:   fmt.Sprintf("the rows of %s and %s wait for the relay, and "+when, p.NameOf(0), p.NameOf(1), id),
-			Script: RelayBacklog, Messages: []int{0, 1}, Fault: fault.Fault{Kind: kind, Message: 1, Operation: id, IsOptional: true},
+			Script: RelayBacklog, Messages: []int{0, 1}, Faults: []fault.Fault{{Kind: kind, Message: 1, Operation: id, IsOptional: true}},
 		})
 	}
 	if fault.Failure.Fits(o) {
@@ -83,17 +80,17 @@ func (p planner) relayBacklogs() (scenarios []*Scenario) {
 
 // disconnections disturbs an idle program between its first two messages.
 func (p planner) disconnections() (scenarios []*Scenario) {
-	add := func(kind *fault.Kind, play Script, when string, also ...string) {
+	add := func(kind *fault.Kind, play Script, when string) {
 		scenarios = append(scenarios, &Scenario{
-			Check: kind.Name, Also: also, Subject: p.NameOf(1), When: when + " before " + p.NameOf(1),
-			Script: play, Messages: []int{1}, Fault: fault.Fault{Kind: kind, Message: 1}, IsLong: true,
+			Kind: kind, Subject: p.NameOf(1), When: when + " before " + p.NameOf(1),
+			Script: play, Messages: []int{1}, Faults: []fault.Fault{{Kind: kind, Message: 1}}, IsLong: true,
 		})
 	}
-	if p.HasBroker { // whether a publish meets the broken connection is left to chance
-		add(fault.CutConnection, Reconnect, "the broker restarts, and cuts its connections", fault.Failure.Name, fault.NoConfirmation.Name, fault.Crash.Name)
+	if p.HasBroker {
+		add(fault.CutConnection, Reconnect, "the broker restarts, and cuts its connections")
 	}
 	if d := p.Works[1].Delivery; d != nil && d.Log != "" {
-		add(fault.Rebalance, Regroup, "the consumer's group rebalances", DuplicateCheck)
+		add(fault.Rebalance, Regroup, "the consumer's group rebalances")
 	}
 	return scenarios
 }
@@ -104,8 +101,8 @@ func (p planner) firstStart() []*Scenario {
 		return nil
 	}
 	return []*Scenario{{
-		Check: fault.FirstStart.Name, Subject: p.NameOf(0), When: p.NameOf(0) + " comes during the first start",
-		Script: FirstRequest, Messages: []int{0}, Fault: fault.Fault{Kind: fault.FirstStart, IsOptional: true},
+		Kind: fault.FirstStart, Subject: p.NameOf(0), When: p.NameOf(0) + " comes during the first start",
+		Script: FirstRequest, Messages: []int{0}, Faults: []fault.Fault{{Kind: fault.FirstStart, IsOptional: true}},
 	}}
 }
 
@@ -128,7 +125,9 @@ func (p planner) wakenings() (scenarios []*Scenario) {
 		}
 		for _, kind := range []*fault.Kind{fault.Crash, fault.Failure} {
 			t := p.faulty(i, kind, again, o.ID().String()+" fails once, and then "+fmt.Sprintf(kind.When, again, o.Server))
-			t.Subject, t.Fault.FailsFirst, t.Fault.IsOptional = t.Subject+" after a failure", o.ID(), true
+			t.Subject += " after a failure"
+			t.Faults[0].IsOptional = true
+			t.Faults = slices.Insert(t.Faults, 0, fault.Fault{Kind: fault.Failure, Message: i, Operation: o.ID()})
 			scenarios = append(scenarios, t)
 		}
 		break

@@ -12,13 +12,19 @@ import (
 
 // A Scenario is the plan for one disturbed run.
 type Scenario struct {
-	// Check is its kind, such as "crash", which users store. Subject names its messages, and When is a clause that describes it.
-	Check, Subject, When string
-	// Also names the checks whose harms it may show as well, in part by chance. What is accepted for those is for it, so it comes after them.
-	Also     []string
+	// Kind is the kind of fault under which the scenario is named and reported, such as "crash".
+	Kind *fault.Kind
+	// Subject names the scenario's messages, such as "message 1".
+	Subject string
+	// When is a clause that describes the scenario, such as "message 1 comes twice".
+	When string
+	// Repeats lists further kinds whose wrong results this scenario can show, beside those in
+	// [fault.Kind.Repeats]. See [Scenario.RepeatedKinds].
+	Repeats  []*fault.Kind
 	Script   Script
 	Messages []int
-	Fault    fault.Fault
+	// Faults lists what is injected, in order. It is empty if only the order of messages is changed.
+	Faults []fault.Fault
 	// Swap, unless it is 0, is a message that may as well take effect before its predecessor.
 	Swap int
 	// Shorter, if set, is the failure at the step of this outage, which may show that both are the same.
@@ -47,23 +53,36 @@ const (
 	FirstRequest               // the only one comes as soon as a program that starts on a new database takes it
 )
 
-// The checks that other code asks for. RaceCheck is that of two different messages in two processes.
-const DuplicateCheck, RaceCheck, relayCheck = "duplicate", "race", "two relays"
+// RepeatedKinds returns the kinds whose wrong results t can show too, in part by chance. An Accept
+// for one of these kinds also covers t, so t is judged after the scenarios of these kinds.
+func (t *Scenario) RepeatedKinds() []*fault.Kind { return slices.Concat(t.Kind.Repeats, t.Repeats) }
 
 // KeepsOrder reports whether the messages of t first come in their usual order, one after the other.
 func (t *Scenario) KeepsOrder() bool {
 	return t.Swap == 0 && t.Script != Order && t.Script != OutOfOrder
 }
 
-// Label names the check and its step.
-func (t *Scenario) Label() string {
-	switch {
-	case t.Fault.Operation.IsZero():
-		return t.Check
-	case t.Fault.Kind == fault.Hold:
-		return t.Check + " within " + t.Fault.Operation.String()
+// Label names the kind of t and the operation of its last fault, as in "crash at COMMIT".
+func (t *Scenario) Label() string { return t.Kind.Name + t.Place() }
+
+// Place returns the end of the label, such as " at COMMIT". It is "" if no fault has an operation.
+func (t *Scenario) Place() string {
+	if len(t.Faults) == 0 {
+		return ""
 	}
-	return t.Check + " at " + t.Fault.Operation.String()
+	switch last := t.Faults[len(t.Faults)-1]; {
+	case last.Operation.IsZero():
+		return ""
+	case last.Kind.Before == op.Hold:
+		return " within " + last.Operation.String()
+	default:
+		return " at " + last.Operation.String()
+	}
+}
+
+// isRace reports whether t interleaves two processes.
+func (t *Scenario) isRace() bool {
+	return slices.ContainsFunc(t.Faults, func(f fault.Fault) bool { return f.Kind.IsRace() })
 }
 
 // Name returns that of the subtest.
@@ -89,7 +108,7 @@ func Scenarios(q Method, ref *FaultFreeRun) (scenarios []*Scenario, notes []stri
 	default:
 		scenarios = slices.Concat(p.latecomers(), p.races())
 	}
-	slices.SortStableFunc(scenarios, func(a, b *Scenario) int { return min(1, len(a.Also)) - min(1, len(b.Also)) })
+	slices.SortStableFunc(scenarios, func(a, b *Scenario) int { return min(1, len(a.RepeatedKinds())) - min(1, len(b.RepeatedKinds())) })
 	for i := range ref.Works {
 		if twin := ref.twinOf(i); twin < i && (q == Messages || q == Requests) {
 			notes = append(notes, fmt.Sprintf("%s is handled just as %s is, which gets the faults for both", q.NameOf(i), q.NameOf(twin)))
@@ -105,7 +124,7 @@ func Scenarios(q Method, ref *FaultFreeRun) (scenarios []*Scenario, notes []stri
 	note := ""
 	scenarios = slices.DeleteFunc(scenarios, func(t *Scenario) bool {
 		switch {
-		case !t.Fault.Kind.IsRace():
+		case !t.isRace():
 			return false
 		case ref.FixedPort != 0:
 			note = fmt.Sprintf("the program has the fixed port %d, so that one process runs at a time. To avoid that, take its address from Process.Addr before Run", ref.FixedPort)
@@ -114,7 +133,7 @@ func Scenarios(q Method, ref *FaultFreeRun) (scenarios []*Scenario, notes []stri
 		default:
 			return false
 		}
-		leftOut = append(leftOut, strconv.Quote(t.Check))
+		leftOut = append(leftOut, strconv.Quote(t.Kind.Name))
 		return true
 	})
 	if slices.Sort(leftOut); leftOut != nil {
@@ -131,7 +150,7 @@ func Scenarios(q Method, ref *FaultFreeRun) (scenarios []*Scenario, notes []stri
 func paused(t Scenario, operations []op.Operation) (scenarios []*Scenario) {
 	add := func(kind *fault.Kind, o op.Operation) *Scenario {
 		t := t
-		t.Fault = fault.Fault{Kind: kind, Message: t.Messages[0], Operation: o.ID()}
+		t.Faults = []fault.Fault{{Kind: kind, Message: t.Messages[0], Operation: o.ID()}}
 		scenarios = append(scenarios, &t)
 		return &t
 	}
@@ -141,7 +160,7 @@ func paused(t Scenario, operations []op.Operation) (scenarios []*Scenario) {
 			add(fault.Pause, o)
 			if lock := ownerlessLockAt(o, operations); lock != "" {
 				lapse := add(fault.ExpiredLock, o)
-				lapse.Check, lapse.Also, lapse.Fault.Lock = "expired lock", []string{t.Check}, lock
+				lapse.Kind, lapse.Repeats, lapse.Faults[0].Lock = fault.ExpiredLock, []*fault.Kind{t.Kind}, lock
 				lapse.When += ", and a third deletes their lock, which has no owner"
 			}
 		}
@@ -174,12 +193,12 @@ func (p planner) duplicates() (scenarios []*Scenario) {
 	last := len(p.Works) - 1
 	for i, w := range p.Works {
 		name := p.NameOf(i)
-		scenarios = append(scenarios, &Scenario{Check: DuplicateCheck, Subject: name, When: name + " comes twice", Script: Duplicate, Messages: []int{i, i}})
+		scenarios = append(scenarios, &Scenario{Kind: fault.Duplicate, Subject: name, When: name + " comes twice", Script: Duplicate, Messages: []int{i, i}})
 		if i < last {
-			scenarios = append(scenarios, &Scenario{Check: "late duplicate", Subject: name, When: name + " comes again after " + p.NameOf(last), Script: Duplicate, Messages: []int{i, last}})
+			scenarios = append(scenarios, &Scenario{Kind: fault.LateDuplicate, Subject: name, When: name + " comes again after " + p.NameOf(last), Script: Duplicate, Messages: []int{i, last}})
 		}
 		if len(p.handlerOf(i)) > 0 {
-			race := Scenario{Check: "duplicate race", Subject: name, When: "two replicas get " + name + " at once", Script: Race, Messages: []int{i, i}}
+			race := Scenario{Kind: fault.DuplicateRace, Subject: name, When: "two replicas get " + name + " at once", Script: Race, Messages: []int{i, i}}
 			scenarios = append(scenarios, paused(race, w.Handler)...)
 		}
 	}
@@ -194,7 +213,7 @@ func (p planner) races() (scenarios []*Scenario) {
 		}
 		for _, pair := range [][]int{{j - 1, j}, {j, j - 1}} {
 			scenarios = append(scenarios, paused(Scenario{
-				Check: RaceCheck, Subject: fmt.Sprintf("messages %d and %d", pair[0]+1, pair[1]+1),
+				Kind: fault.Race, Subject: fmt.Sprintf("messages %d and %d", pair[0]+1, pair[1]+1),
 				When: fmt.Sprintf("two replicas get messages %d and %d at once", j, j+1), Script: Race, Messages: pair, Swap: j,
 			}, p.Works[pair[0]].Handler)...)
 		}
@@ -224,18 +243,21 @@ func (p planner) faultsAt(i int, operations []op.Operation, isRelay bool) (scena
 	for _, o := range operations {
 		byKind := map[*fault.Kind]*Scenario{}
 		for _, kind := range fault.Table {
+			if kind.Fits == nil || !kind.Fits(o) {
+				continue
+			}
 			t := p.faulty(i, kind, o.ID(), fmt.Sprintf(kind.When, o.ID(), o.Server))
 			switch {
-			case !kind.Fits(o), kind.Then == fault.KeepFailing && hasOutage[o.Server]:
+			case kind.Then == fault.KeepFailing && hasOutage[o.Server]:
 				continue
-			case kind == fault.AmbiguousFailure && o.Kind == op.Publish && isRelay && !p.IsProgram:
+			case kind.IsAmbiguous() && o.Kind == op.Publish && isRelay && !p.IsProgram:
 				continue // the next round of a function repeats it, as after a crash at the next step
 			case kind.Then == fault.KeepFailing && p.IsProgram:
 				t.IsLong, hasOutage[o.Server] = true, true
 			case kind.Then == fault.KeepFailing && o.Kind == op.Write && !o.Autocommits && !hasLostTx: // its error is another than that of a failure
 				hasLostTx = true
 			case kind.Then == fault.KeepFailing:
-				t.Shorter = byKind[fault.Failure]
+				t.Shorter = byKind[kind.Prolongs]
 			}
 			scenarios, byKind[kind] = append(scenarios, t), t
 		}
@@ -244,10 +266,7 @@ func (p planner) faultsAt(i int, operations []op.Operation, isRelay bool) (scena
 }
 
 func (p planner) faulty(i int, kind *fault.Kind, at op.ID, when string) *Scenario {
-	t := &Scenario{Check: kind.Name, Subject: p.NameOf(i), When: when, Script: Redeliver, Messages: []int{i}, Fault: fault.Fault{Kind: kind, Message: i, Operation: at}}
-	if kind == fault.AmbiguousFailure { // it is like a crash after its step, in a process that lives on without its connection
-		t.Also = []string{fault.Crash.Name, fault.Failure.Name, fault.CutConnection.Name}
-	}
+	t := &Scenario{Kind: kind, Subject: p.NameOf(i), When: when, Script: Redeliver, Messages: []int{i}, Faults: []fault.Fault{{Kind: kind, Message: i, Operation: at}}}
 	if p.Method == Requests {
 		t.Script = Request
 	}
@@ -262,9 +281,8 @@ func (p planner) twinFaults(i int) (scenarios []*Scenario) {
 	}
 	operations := targets(p.Works[i].Handler)
 	if at := slices.IndexFunc(operations, fault.Crash.Fits); at >= 0 {
-		// A start may change data on purpose. To accept that must not hide the harms of other crashes.
 		t := p.faulty(i, fault.Crash, operations[at].ID(), fmt.Sprintf("the process crashes as it begins with %s, and another starts beside what %s has left", p.NameOf(i), p.NameOf(i-1)))
-		t.Check, t.Also = "restart", []string{fault.Crash.Name}
+		t.Kind = fault.Restart
 		scenarios = append(scenarios, t)
 	}
 	for _, o := range operations {
@@ -294,8 +312,8 @@ func (p planner) overtakings(i int) (scenarios []*Scenario) {
 	}
 	add := func(then string, kind *fault.Kind, o op.Operation) {
 		scenarios = append(scenarios, &Scenario{
-			Check: "overtaking", Subject: p.NameOf(i), When: fmt.Sprintf("%s comes during %s%s", p.NameOf(i+1), o.ID(), then),
-			Script: Overtake, Messages: []int{i}, Swap: i + 1, Fault: fault.Fault{Kind: kind, Message: i, Operation: o.ID(), AwaitsNextMessage: true},
+			Kind: fault.Overtaking, Subject: p.NameOf(i), When: fmt.Sprintf("%s comes during %s%s", p.NameOf(i+1), o.ID(), then),
+			Script: Overtake, Messages: []int{i}, Swap: i + 1, Faults: []fault.Fault{{Kind: kind, Message: i, Operation: o.ID(), AwaitsNextMessage: true}},
 		})
 	}
 	w := p.Works[i]
@@ -317,7 +335,7 @@ func (p planner) relayRaces() []*Scenario {
 	if i < 0 {
 		return nil
 	}
-	race := Scenario{Check: relayCheck, Subject: p.NameOf(i), When: "the relays of two replicas run at once", Script: RelayRace, Messages: []int{i}}
+	race := Scenario{Kind: fault.TwoRelays, Subject: p.NameOf(i), When: "the relays of two replicas run at once", Script: RelayRace, Messages: []int{i}}
 	return paused(race, p.Works[i].FirstRound)
 }
 
@@ -337,7 +355,7 @@ func (p planner) orders() (scenarios []*Scenario) {
 					numbers = append(numbers, fmt.Sprint(i+1))
 				}
 				scenarios = append(scenarios, &Scenario{
-					Check: "order", Subject: "messages " + strings.Join(numbers, " "),
+					Kind: fault.Order, Subject: "messages " + strings.Join(numbers, " "),
 					When: "the messages come in the order " + strings.Join(numbers, ", "), Script: Order, Messages: order,
 				})
 			}
@@ -352,7 +370,7 @@ func (p planner) latecomers() (scenarios []*Scenario) {
 	for newest := range p.Works {
 		for late := range newest {
 			scenarios = append(scenarios, &Scenario{
-				Check: "late", Subject: fmt.Sprintf("message %d after %d", late+1, newest+1),
+				Kind: fault.Late, Subject: fmt.Sprintf("message %d after %d", late+1, newest+1),
 				When: fmt.Sprintf("%s comes after %s, and should change nothing", p.NameOf(late), p.NameOf(newest)), Script: OutOfOrder, Messages: []int{late, newest},
 			})
 		}

@@ -1,0 +1,157 @@
+package fault
+
+import (
+	"time"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
+)
+
+// A Fault is a kind of fault, and the place in a run at which to inject it.
+type Fault struct {
+	// Kind says what happens.
+	Kind *Kind
+	// Message is the index of the message in whose work the fault is injected.
+	Message int
+	// Operation is the operation that meets the fault. It is zero for a fault that the script of
+	// the scenario injects between operations; see [State.Begin].
+	Operation op.ID
+	// AwaitsNextMessage is true if the operation hangs until the test has sent the next message.
+	AwaitsNextMessage bool
+	// IsOptional is true if the run may lack the operation, because no fault-free run has shown
+	// what the service does in this scenario.
+	IsOptional bool
+	// IsAtFirst is true if the first operation that has a response takes the place of Operation.
+	// A program may make other operations for a batch than for a single message.
+	IsAtFirst bool
+	// Lock names a lock that is deleted while the operation is paused, or is "".
+	Lock string
+}
+
+// A Phase says how far a fault has got.
+type Phase int
+
+const (
+	// Pending means that the fault's operation has not come yet.
+	Pending Phase = iota
+	// Active means that the fault has been injected. An outage is going on in this phase.
+	Active
+	// Over means that an outage has ended, or that the run no longer needs the fault.
+	Over
+)
+
+// An Injection follows one fault through its run.
+type Injection struct {
+	Fault
+	// Phase says how far the fault has got.
+	Phase Phase
+	// IsInRelay is true if the operation that has met the fault belongs to a relay.
+	IsInRelay bool
+	// HasLaterOperation is true if the same work has used the same server again after the fault.
+	// Only then does an outage differ from a single failure.
+	HasLaterOperation bool
+
+	// work is the work whose operation has met the fault.
+	work *op.Work
+	// server is the server of the operation that has met the fault.
+	server string
+	// failures counts how often the fault has made each operation fail. It is nil before the first failure.
+	failures op.Counts
+	// lastFailure is the time of the latest failure.
+	lastFailure time.Time
+	// backoff is the longest time between two failures.
+	backoff time.Duration
+	// deliveries follows a consumer that sends its message back during an outage.
+	deliveries deliveries
+	// isAcknowledged is true if a handler has acknowledged its message after the fault, without
+	// repeating the operation.
+	isAcknowledged bool
+	// isSessionLost is true if an outage has ended a session of the database.
+	isSessionLost bool
+}
+
+// meet returns the effect of the fault on o, which is the latest operation of w.
+// attempts is the length of an outage; see [State.Attempts].
+func (f *Injection) meet(w *op.Work, o op.Operation, attempts int, now time.Time) Effect {
+	if f.IsAtFirst && f.awaits(w) && o.Kind != op.Ack && !lacksResponse(o) {
+		f.Operation = o.ID()
+	}
+	var effect Effect
+	switch {
+	case f.isAt(w, o.ID()):
+		effect = f.inject(w)
+		f.server = o.Server
+		// Only the first failure of an outage ends a session. A driver repeats a statement by
+		// itself on a dead session, and that would count as an attempt of the service.
+		if effect.Then == KeepFailing && o.IsStatement() {
+			effect.Before = op.Down
+			effect.Remark = "FAILS, and its session ends"
+			f.isSessionLost = true
+		}
+	case f.isInjected() && f.work == w && f.server == o.Server:
+		f.HasLaterOperation = true
+		if f.isDown() {
+			effect = f.Kind.Effect
+		}
+	}
+	if effect.GivesError() && lacksResponse(o) { // nothing can tell the publisher
+		effect = NoConfirmation.Effect
+	}
+	if effect.GivesError() || effect.Before == op.Lose || effect.Before == op.Misroute {
+		f.recordFailure(o, attempts, now)
+	}
+	if isFirstAck := o.Name == op.Acknowledgement && o.Occurrence == 1; isFirstAck && f.work == w {
+		wasRepeated := w.Counts[f.Operation.Name] > 1
+		f.isAcknowledged = f.failures != nil && !f.IsInRelay && !wasRepeated
+	}
+	return effect
+}
+
+// awaits reports whether the operation of the fault is still to come in w.
+func (f *Injection) awaits(w *op.Work) bool { return f.Phase == Pending && f.Message == w.Message }
+
+// isAt reports whether the fault is to be injected now, at the given operation of w.
+func (f *Injection) isAt(w *op.Work, id op.ID) bool { return f.awaits(w) && f.Operation == id }
+
+// inject records that an operation of w meets the fault, and returns the fault's effect.
+func (f *Injection) inject(w *op.Work) Effect {
+	f.Phase = Active
+	f.work = w
+	f.IsInRelay = w.HasPolled()
+	effect := f.Kind.Effect
+	effect.Lock = f.Lock
+	return effect
+}
+
+func (f *Injection) isInjected() bool { return f.Phase != Pending && !f.Kind.IsRace() }
+
+func (f *Injection) isDown() bool { return f.Phase == Active && f.Kind.Then == KeepFailing }
+
+func (f *Injection) recordFailure(o op.Operation, attempts int, now time.Time) {
+	isFirst := f.failures == nil
+	if isFirst {
+		f.failures = op.Counts{}
+	} else {
+		f.backoff = max(f.backoff, now.Sub(f.lastFailure))
+	}
+	f.failures[o.Name]++
+	f.lastFailure = now
+	if !isFirst {
+		f.endIfDue(attempts)
+	}
+}
+
+// endIfDue ends an outage when an operation has failed for the given number of attempts. The outage
+// goes on if the consumer requeues its message so quickly that the broker would drop the message.
+func (f *Injection) endIfDue(attempts int) {
+	d := &f.deliveries
+	failures := f.failures.Max()
+	switch {
+	case failures < attempts: // a bounded retry may still give up
+	case !d.areLimited(): // the broker will not drop the message, or has dropped it
+		f.Phase = Over
+	case failures-d.attempts >= max(d.most+1, attempts-1): // the consumer now retries in place, or lets the broker wait
+		f.Phase = Over
+	case d.paused() >= briefOutage: // the consumer has outlasted the outage
+		f.Phase = Over
+	}
+}
