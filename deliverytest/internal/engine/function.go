@@ -21,7 +21,7 @@ type function struct{ *run }
 // maxRounds leaves a relay room for an outage, with a backoff after each attempt.
 const maxRounds = 120
 
-func (f function) statement(p *Process, o op.Operation) (idle.Request, fault.Effect) {
+func (f function) decide(p *Process, o op.Operation) (idle.Request, decision) {
 	return idle.Request{Operation: o}, f.admit(p, o)
 }
 
@@ -38,10 +38,11 @@ func (f function) workFor(p *Process, o op.Operation) *work {
 	return p.work // Start has none, and so gets no faults
 }
 
-func (f function) hang(p *Process, o op.Operation, _ fault.Hang) {
+func (f function) hang(p *Process, o op.Operation, _ fault.Hang) []action {
 	if o.Kind == op.Publish && slices.ContainsFunc(p.links, isBroker) { // only a real client may let it go on without an answer
-		f.sleepUnlocked(p, idle.Reaction)
+		return []action{sleep(idle.Reaction)}
 	}
+	return nil
 }
 
 func (f function) task(p *Process, w *work) func() error {

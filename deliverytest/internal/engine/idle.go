@@ -97,10 +97,8 @@ func (r *run) hurryCall() error {
 // awaitSettling returns when a program that is ready, in a run that learns, has made the statements of its start. It reports whether p is alive.
 func (p *Process) awaitSettling() bool {
 	r, ready := p.run, time.Now()
-	r.locked(func() {
-		r.sleepWhile(p, func() bool {
-			return !r.watch.Learner.HasSettled(ready, time.Now()) && time.Since(ready) < r.watch.Timeout/4
-		})
+	p.sleepWhile(func() bool {
+		return !r.watch.Learner.HasSettled(ready, time.Now()) && time.Since(ready) < r.watch.Timeout/4
 	})
 	return !p.is(idle.Ended)
 }
@@ -118,16 +116,13 @@ func (p *Process) actsInTime() bool {
 	return true
 }
 
-// sleepUnlocked is like [Process.sleep] for a caller that holds r.mu, which it releases meanwhile.
-func (r *run) sleepUnlocked(p *Process, d time.Duration) bool {
-	r.mu.Unlock()
-	defer r.mu.Lock()
-	return p.sleep(d)
-}
-
-// sleepWhile returns when the condition no longer holds, or p has ended. The caller holds r.mu.
-func (r *run) sleepWhile(p *Process, condition func() bool) {
-	for isAlive := true; isAlive && condition(); {
-		isAlive = r.sleepUnlocked(p, pollInterval)
+// sleepWhile blocks until condition is false, or p has ended. It calls condition with run.mu held.
+func (p *Process) sleepWhile(condition func() bool) {
+	holds := func() bool {
+		p.run.mu.Lock()
+		defer p.run.mu.Unlock()
+		return condition()
+	}
+	for holds() && p.sleep(pollInterval) {
 	}
 }

@@ -41,9 +41,8 @@ type Process struct {
 	// lostConfirmation reports whether a publish has cost it its connection, and signalled is the time of its SIGTERM, if any.
 	lostConfirmation bool
 	signalled        time.Time
-	// crashingAt is the name of the step that hangs until it crashes, and doomedAt the time at which that has come.
-	crashingAt    op.Name
-	crashingSince time.Time
+	// pendingCrash is set while an operation hangs before the process crashes.
+	pendingCrash *pendingCrash
 
 	// Only a program has these. ports holds those on which its commands serve, and
 	// isHeld reports whether one of its routines has had to wait for a race to begin.
@@ -152,16 +151,14 @@ var (
 
 // Wrap makes call the step s, for which there is no proxy.
 func (p *Process) Wrap(o op.Operation, call func() error) error {
-	p.run.mu.Lock()
-	effect := p.run.admit(p, o)
-	p.run.mu.Unlock()
-	if err := errorFor[effect.Before]; err != nil {
+	d := p.run.carryOut(func() decision { return p.run.admit(p, o) })
+	if err := errorFor[d.verdict]; err != nil {
 		return err
 	}
 	if err := call(); err != nil {
 		return err
 	}
-	return errorFor[effect.After]
+	return errorFor[d.responseVerdict]
 }
 
 // A sharedState is data of the test that outlasts a crash.

@@ -30,36 +30,50 @@ func (r *run) becomeProgram(profile *idle.Profile) {
 	r.relay.Operations = append(r.relay.Operations, profile.BackgroundQueries()...)
 }
 
-func (g *program) statement(p *Process, o op.Operation) (q idle.Request, effect fault.Effect) {
-	switch q = p.Sends(o, time.Now()); {
-	case q.IsWork:
-		return q, g.admit(p, q.Operation)
-	case q.IsBackground && p.work != nil:
-		effect = g.faults.MeetPoll(p.Work, q.PollName())
+func (g *program) decide(p *Process, o op.Operation) (idle.Request, decision) {
+	request := p.Sends(o, time.Now())
+	if request.IsWork {
+		return request, g.admit(p, request.Operation)
 	}
-	if effect.GivesError() {
-		g.trace.Operation(p.name, o.Text, effect.Remark)
-		p.Advances(time.Now())
-		return q, effect
+	d := decision{process: p, verdict: op.Pass}
+	if request.IsBackground && p.work != nil {
+		if effect := g.faults.MeetPoll(p.Work, request.PollName()); effect.GivesError() {
+			g.trace.Operation(p.name, o.Text, effect.Remark)
+			p.Advances(time.Now())
+			d.verdict = effect.Before
+			d.responseVerdict = effect.After
+			return request, d
+		}
 	}
-	if q.IsOfStart && g.spawned > 1 {
+	if request.IsOfStart {
+		d.add(g.holdStart(p, o)...)
+	} else {
+		d.add(g.holdBackground(p, o)...)
+	}
+	d.add(awaitTurn{}, cutIf(p.hasEnded))
+	return request, d
+}
+
+// holdStart returns the actions for a statement that p makes as it starts.
+func (g *program) holdStart(p *Process, o op.Operation) []action {
+	if g.spawned > 1 {
 		g.trace.Starts(p.name, o.Text)
 	}
-	if g.faults.Last().Kind.SlowsStart && q.IsOfStart && len(p.ports) > 0 && !o.IsMigration && !o.IsTxControl() {
-		g.awaitRequest(p, o)
+	if g.faults.Last().Kind.SlowsStart && len(p.ports) > 0 && !o.IsMigration && !o.IsTxControl() {
+		return g.awaitRequest(p, o)
 	}
-	if deadline := time.Now().Add(g.watch.Patience()); q.IsBackground && g.watch.IsRelay(o.Shape) { // a handler may need its connection
-		g.sleepWhile(p, func() bool { return g.watch.HoldsRelay && time.Now().Before(deadline) })
+	return nil
+}
+
+// holdBackground returns the actions for a background query of p.
+func (g *program) holdBackground(p *Process, o op.Operation) (actions []action) {
+	if g.watch.IsRelay(o.Shape) {
+		// The wait has a limit, because a handler may need the relay's connection.
+		actions = append(actions, pollWhile{condition: func() bool { return g.watch.HoldsRelay }, limit: g.watch.Patience()})
 	}
-	// The relay of the second process in a race must not take the rows that the first is to be paused with.
-	for q.IsBackground && p.IsStandby && p.Phase != idle.Working && p.Phase != idle.Ended {
-		p.isHeld = true
-		g.changed.Wait()
-	}
-	if !g.awaitTurn(p) {
-		return q, cut
-	}
-	return q, effect
+	// The relay of a race's second process must not take the rows with which the first is to be paused.
+	awaitsRace := func() bool { return p.IsStandby && p.Phase != idle.Working && !p.hasEnded() }
+	return append(actions, update(func() { p.isHeld = p.isHeld || awaitsRace() }), waitWhile(awaitsRace))
 }
 
 // workFor takes any step for one of the latest work, since a program has no calls.
@@ -75,31 +89,39 @@ func (g *program) workFor(p *Process, o op.Operation) *work {
 	return p.work
 }
 
-func (g *program) hang(p *Process, o op.Operation, length fault.Hang) {
-	w := &g.watch
-	deadline := time.Now().Add(w.Patience())
-	g.sleepWhile(p, func() bool {
-		isOverdue := length == fault.UntilNextMessage && !time.Now().Before(deadline) // the next request may wait for the step that hangs
-		return g.faults.Last().AwaitsNextMessage && !isOverdue
-	})
-	// The message may be an event of the service itself. If its relay has finished, a copy can only be its handler's.
-	if o.Kind == op.Ack && g.faults.Last().IsInRelay && w.HasPoll() {
+func (g *program) hang(p *Process, o op.Operation, length fault.Hang) (actions []action) {
+	watch := &g.watch
+	patience := watch.Patience()
+
+	// First, the operation waits for the next message, if the scenario sends one meanwhile.
+	nextMessage := pollWhile{condition: func() bool { return g.faults.Last().AwaitsNextMessage }}
+	if length == fault.UntilNextMessage {
+		nextMessage.limit = patience // the next request may itself wait for the operation that hangs
+	}
+	actions = append(actions, nextMessage)
+
+	// An acknowledgement may be for an event that the service itself has published. It waits for
+	// the relay to finish. A duplicate after the crash can then only come from the event's handler.
+	if o.Kind == op.Ack && p.work.HasPolled() && watch.HasPoll() {
 		isAtWork := func() bool { return p.IsBusy() || p.AwaitedPoll(false, time.Now()) != "" }
-		g.sleepWhile(p, func() bool { return isAtWork() && time.Now().Before(deadline) })
-		g.relay.WasIdle, w.Progress = !isAtWork(), time.Now()
+		actions = append(actions, pollWhile{condition: isAtWork, limit: patience}, update(func() {
+			g.relay.WasIdle = !isAtWork()
+			watch.Progress = time.Now()
+		}))
 	}
-	d := w.HangTime(length, o)
-	if d == 0 {
-		return
+
+	duration := watch.HangTime(length, o)
+	if duration == 0 {
+		return actions
 	}
-	w.Progress, deadline = time.Now().Add(d+w.Patience()), time.Now().Add(w.Patience())
-	// An acknowledgement that is known to come early is waited for, however slow the machine is.
-	isExpected := w.IsUnacknowledged && slices.Contains(g.faultFree.Works[g.faults.Last().Message].Acks, op.Acknowledgement.First())
-	g.sleepWhile(p, func() bool {
-		return isExpected && p.work.Counts[op.Acknowledgement] == 0 && time.Now().Before(deadline)
-	})
-	g.sleepUnlocked(p, d)
-	w.Progress = time.Now()
+	// The time for which the test holds the operation must not count against the program.
+	actions = append(actions, update(func() { watch.Progress = time.Now().Add(duration + patience) }))
+	// If the program is known to acknowledge early, the operation waits for that, however slow the machine is.
+	if watch.IsUnacknowledged && slices.Contains(g.faultFree.Works[p.work.Message].Acks, op.Acknowledgement.First()) {
+		lacksAck := func() bool { return p.work.Counts[op.Acknowledgement] == 0 }
+		actions = append(actions, pollWhile{condition: lacksAck, limit: patience})
+	}
+	return append(actions, sleep(duration), update(func() { watch.Progress = time.Now() }))
 }
 
 func (g *program) task(p *Process, w *work) func() error {
@@ -144,17 +166,19 @@ func (p *Process) closedPort(ports ...int) string {
 
 // recordResponse records the result of the handler, and returns what the client has seen.
 func (g *program) recordResponse(p *Process, w *work, err error) error {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	switch p.Advances(time.Now()); {
-	case p.Phase == idle.Ended:
-	case err != nil:
-		g.trace.Event(p.name, "answers with the error: "+state.Short(err.Error()), "")
-	case w.Delivery == nil: // it was a request
-		effect := g.admit(p, op.Operation{Kind: op.Ack, Name: op.Acknowledgement, Text: "answers with a success"})
-		if effect.Before == op.Cut && g.faults.Last().Operation == op.Acknowledgement.First() {
-			return errEnded
+	d := g.carryOut(func() decision {
+		p.Advances(time.Now())
+		switch {
+		case p.hasEnded(): // the crash is in the trace already
+		case err != nil:
+			g.trace.Event(p.name, "answers with the error: "+state.Short(err.Error()), "")
+		case w.Delivery == nil: // it was a request, whose success counts as its acknowledgement
+			return g.admit(p, op.Operation{Kind: op.Ack, Name: op.Acknowledgement, Text: "answers with a success"})
 		}
+		return decision{verdict: op.Pass}
+	})
+	if d.verdict == op.Cut && g.lastFault().Operation == op.Acknowledgement.First() {
+		return errEnded
 	}
 	return err
 }

@@ -222,17 +222,19 @@ func (r *run) goesOnWithin(d time.Duration) bool {
 
 // findCause watches r until a window has passed without work, and returns the habits that explain its late work.
 func (r *run) findCause() *idle.Profile {
+	l := r.watch.Learner
+	var window time.Duration
+	var since time.Time
+	r.locked(func() { window = l.Window(time.Now()) })
+	hasWorked := true
+	for round := 0; window > 0 && hasWorked && round <= len(r.Messages)+1; round++ { // a relay may take one row at a time
+		r.current.sleep(idle.ShortPeriod)
+		since = time.Now()
+		r.current.sleep(window)
+		r.locked(func() { hasWorked = !l.LastWork.Before(since) })
+	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	l := r.watch.Learner
-	window, since := l.Window(time.Now()), time.Time{}
-	for round := 0; window > 0 && round <= len(r.Messages)+1; round++ { // a relay may take one row at a time
-		r.sleepUnlocked(r.current, idle.ShortPeriod)
-		since = time.Now()
-		if r.sleepUnlocked(r.current, window); l.LastWork.Before(since) {
-			break
-		}
-	}
 	return l.Conclude(window, since)
 }
 

@@ -62,9 +62,7 @@ func (p *Process) Run(c Command) error {
 	}
 	if isLater && c.Port == 0 { // the first command has subscribed or polls already
 		deadline := time.Now().Add(r.watch.Timeout / 4)
-		r.locked(func() {
-			r.sleepWhile(p, func() bool { return p.connections() == connections && time.Now().Before(deadline) })
-		})
+		p.sleepWhile(func() bool { return p.connections() == connections && time.Now().Before(deadline) })
 		p.sleep(idle.ShortPeriod)
 	}
 	return p.waitFor(func() (string, error) { return p.unready(c.Port), nil })

@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"slices"
 	"time"
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/idle"
@@ -105,21 +104,8 @@ func (r *run) isBlocked(p *Process) bool {
 	return false
 }
 
-// The callers of the remaining methods hold r.mu.
-
-func (r *run) giveTurn(p *Process) {
-	r.turn = p
-	r.changed.Broadcast()
-}
-
-// takeLock removes a lock that p holds. It releases r.mu meanwhile.
-func (r *run) takeLock(p *Process, lock string) {
-	links := p.links
-	if r.isShared { // it may have taken that through its rival's client
-		links = slices.Concat(links, r.rivalOf(p).links)
-	}
-	r.mu.Unlock()
-	defer r.mu.Lock()
+// deleteLock deletes a lock that p holds, on each server of the links that has such locks.
+func (p *Process) deleteLock(lock string, links []*link) {
 	for _, l := range links {
 		if c, ok := l.Client.(op.Locker); ok {
 			if err := c.Release(lock); err != nil {
@@ -129,9 +115,18 @@ func (r *run) takeLock(p *Process, lock string) {
 	}
 }
 
-// yield gives the turn of p to its rival, if it has one that is at work.
-func (r *run) yield(p *Process) {
-	if rival := r.rivalOf(p); rival != nil && rival.Phase == idle.Working && r.turn == p {
+// The callers of the remaining methods hold r.mu.
+
+func (r *run) giveTurn(p *Process) {
+	r.turn = p
+	r.changed.Broadcast()
+}
+
+// yieldIfSpinning gives the turn of p to its rival after every so many repeats of one operation,
+// since p may be polling for a lock that the rival holds. count is the number of repeats so far.
+func (r *run) yieldIfSpinning(p *Process, count int) {
+	rival := r.rivalOf(p)
+	if count%repetitions == 0 && r.turn == p && rival != nil && rival.Phase == idle.Working {
 		r.giveTurn(rival)
 	}
 }
@@ -144,26 +139,4 @@ func (r *run) rivalOf(p *Process) *Process {
 		}
 	}
 	return nil
-}
-
-// awaitTurn waits until p may make its step. It returns false if p has ended meanwhile.
-func (r *run) awaitTurn(p *Process) bool {
-	rival := r.rivalOf(p)
-	for {
-		for p.Phase == idle.Working && r.turn != p {
-			r.changed.Wait()
-		}
-		if p.Phase == idle.Ended || rival == nil || len(rival.sessions) == 0 {
-			return p.Phase != idle.Ended
-		}
-		r.mu.Unlock()
-		isBlocked := r.isBlocked(rival)
-		if !isBlocked {
-			time.Sleep(time.Millisecond)
-		}
-		r.mu.Lock()
-		if isBlocked && (r.turn == p || p.Phase != idle.Working) { // the relay of a program at rest may hold the lock
-			return p.Phase != idle.Ended
-		}
-	}
 }

@@ -79,12 +79,12 @@ type run struct {
 type system interface {
 	// The callers of these methods hold run.mu.
 
-	// statement returns what p asks for with s, and what happens to that.
-	statement(p *Process, o op.Operation) (idle.Request, fault.Effect)
+	// decide returns what happens to a statement or an HTTP request of p, and the request as package idle has classified it.
+	decide(p *Process, o op.Operation) (idle.Request, decision)
 	// workFor returns the work that s belongs to. That is nil if s is no step, or has ended the run.
 	workFor(p *Process, o op.Operation) *work
-	// hang holds back s, so that what does not wait for it has its chance.
-	hang(p *Process, o op.Operation, length fault.Hang)
+	// hang returns the actions that hold back o for the given length.
+	hang(p *Process, o op.Operation, length fault.Hang) []action
 	// task returns the call in which p does w, and finish is told its error. That returns what the broker or the client sees.
 	task(p *Process, w *work) func() error
 	finish(p *Process, w *work, err error) error

@@ -156,20 +156,37 @@ func (r *run) firstRequest(messages []int) ([]state.Snapshot, error) {
 	return []state.Snapshot{slices.Concat(got, got.Unsent(want))}, err
 }
 
-// awaitRequest holds back a statement of the start for a moment. If the port is open by then, it waits until a request is answered.
-// The caller holds r.mu.
-func (g *program) awaitRequest(p *Process, o op.Operation) {
-	const moment, longest = 100 * time.Millisecond, 3 * idle.ShortPeriod // the request may need the statement
-	port, began := p.portFor[p.ports[0]], time.Now()
-	defer func() { g.heldAtStart += time.Since(began) }()
-	if g.heldAtStart > longest || !g.sleepUnlocked(p, moment) || !g.machine.isOpen(port) {
-		return
+// awaitRequest returns the actions that hold back a statement of a server's start for a moment.
+// If the server's port is open by then, the statement also waits until a request has been answered.
+// The caller holds run.mu.
+func (g *program) awaitRequest(p *Process, o op.Operation) []action {
+	const moment = 100 * time.Millisecond
+	const longest = 3 * idle.ShortPeriod // for all statements together, since the request may need one of them
+	if g.heldAtStart > longest {
+		return nil
 	}
-	g.trace.Operation(p.name, o.Text, g.faults.Last().Kind.Remark)
-	g.sleepWhile(p, func() bool {
-		return (p.work == nil || p.work.Counts[op.Acknowledgement] == 0) && g.heldAtStart+time.Since(began) < longest
-	})
-	p.Advances(time.Now())
+	port := p.portFor[p.ports[0]]
+	began := time.Now()
+	isOpen := false
+	return []action{
+		sleep(moment),
+		ioCall(func() { isOpen = !p.is(idle.Ended) && g.machine.isOpen(port) }),
+		update(func() {
+			if isOpen {
+				g.trace.Operation(p.name, o.Text, g.faults.Last().Kind.Remark)
+			}
+		}),
+		pollWhile{condition: func() bool {
+			isAnswered := p.work != nil && p.work.Counts[op.Acknowledgement] > 0
+			return isOpen && !isAnswered && g.heldAtStart+time.Since(began) < longest
+		}},
+		update(func() {
+			g.heldAtStart += time.Since(began)
+			if isOpen {
+				p.Advances(time.Now())
+			}
+		}),
+	}
 }
 
 // reconnect cuts the connections of an idle program to its brokers.

@@ -1,0 +1,141 @@
+package engine
+
+import (
+	"slices"
+	"time"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/fault"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/idle"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/judge"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
+)
+
+// This file decides whether an operation passes, fails, waits or ends its process.
+// The callers of its methods hold run.mu, and none of the methods blocks.
+
+// A pendingCrash is an operation that hangs, and at whose end its process will be killed.
+type pendingCrash struct {
+	// name is the name of the operation.
+	name op.Name
+	// since is the time at which the operation began to hang.
+	since time.Time
+}
+
+// isRetriedBy reports whether o repeats the operation that hangs, as a client does after its own
+// timeout. An operation that comes at once is no retry, but belongs to another worker.
+// c may be nil.
+func (c *pendingCrash) isRetriedBy(o op.Operation, now time.Time) bool {
+	return c != nil && o.Name == c.name && now.Sub(c.since) > idle.Reaction
+}
+
+// admit decides about an operation that has come through a proxy of the given process.
+func (r *run) admit(through *Process, o op.Operation) decision {
+	p := r.actor(through)
+	r.hasCrossed = r.hasCrossed || p != through
+	switch {
+	case p.hasEnded():
+	case o.Kind == op.Rollback && (p.work == nil || p.Phase == idle.Idle): // database/sql rolls back when a context ends
+	case o.Kind == op.Rollback: // a rollback gets no fault, since its failure would show nothing
+		r.trace.Operation(p.name, o.Text, "")
+	default:
+		if w := r.system.workFor(p, o); w != nil {
+			return r.admitWork(p, w, o)
+		}
+	}
+	if p.hasEnded() { // workFor may have ended the run
+		return decision{process: p, verdict: op.Cut}
+	}
+	return decision{process: p, verdict: op.Pass}
+}
+
+// admitWork adds o to w, which is the work of p, and decides what the faults of the run do to o.
+func (r *run) admitWork(p *Process, w *work, o op.Operation) decision {
+	// If the processes share their connections, the open transaction may be the rival's.
+	if mayBeRivalsTx := r.isShared && r.rivals != nil; o.IsOutsideTx && !mayBeRivalsTx {
+		o.Text = judge.OutsideTx + o.Text
+	}
+	now := time.Now()
+	if p.pendingCrash.isRetriedBy(o, now) { // if the retry got through, the crash would come after the operation
+		r.trace.Operation(p.name, o.Text, "HANGS too")
+		untilCrash := pollWhile{condition: func() bool { return true }}
+		return decision{process: p, verdict: op.Cut, actions: []action{untilCrash}}
+	}
+	effect := r.faults.Meet(w.Work, o, now)
+	r.recordProgress(p, w, o, effect, now)
+
+	d := decision{process: p, verdict: effect.Before, responseVerdict: effect.After}
+	takeTurn := []action{update(func() { r.yieldIfSpinning(p, w.Counts[o.Name]) }), awaitTurn{}}
+	remark := ""
+	switch {
+	case effect.Then == fault.Kill:
+		d.add(r.crash(p, o, effect, now)...)
+		return d
+	case effect.Hang != fault.NoHang:
+		if effect.Then == fault.Terminate {
+			p.terminate()
+		}
+		r.trace.Operation(p.name, o.Text, effect.Remark)
+		d.add(r.system.hang(p, o, effect.Hang)...)
+		d.add(takeTurn...)
+	case effect.Then == fault.Yield:
+		r.trace.Operation(p.name, o.Text, effect.Remark)
+		d.add(r.pause(p, effect.Lock, takeTurn)...)
+	case effect.Before == op.Hold && !o.Autocommits: // unlike in the fault-free run, the write is in a transaction
+		r.giveUpLocked(judge.Unreached, r.faults.Missed())
+	default: // the operation passes, or its verdict is the whole fault
+		remark = effect.Remark
+		d.add(takeTurn...)
+	}
+	d.add(cutIf(p.hasEnded), r.traces(p, o.Text, remark))
+	return d
+}
+
+// recordProgress notes that p has made the operation o of w, which has met the given effect.
+func (r *run) recordProgress(p *Process, w *work, o op.Operation, effect fault.Effect, now time.Time) {
+	if o.Kind != op.Ack {
+		p.hasOperated = true
+		p.Acts(now)
+	}
+	if isNew := w.Counts[o.Name] == 1; isNew || effect.GivesError() {
+		r.watch.Progress = now
+	}
+	if o.IsOutgoing() || effect.GivesError() || effect.Then == fault.Kill {
+		w.hasTried = true
+	}
+}
+
+// traces returns an action that adds an operation of p to the trace.
+func (r *run) traces(p *Process, text, remark string) action {
+	return update(func() { r.trace.Operation(p.name, text, remark) })
+}
+
+// crash starts the crash of p at o, and returns the actions that let o hang and then kill p.
+func (r *run) crash(p *Process, o op.Operation, effect fault.Effect, now time.Time) []action {
+	line := r.trace.Operation(p.name, o.Text, effect.Remark)
+	// If the next message is to come meanwhile, its operations have the same names, and must pass.
+	if !r.faults.Last().AwaitsNextMessage && o.Kind != op.Ack {
+		p.pendingCrash = &pendingCrash{name: o.Name, since: now}
+	}
+	return append(r.system.hang(p, o, effect.Hang), update(func() {
+		r.trace.Crashes(p.name, line)
+		p.end()
+	}))
+}
+
+// pause returns the actions that give the turn of p to its rival, and then perform takeTurn.
+// Unless lock is "", they first delete the lock with that name.
+func (r *run) pause(p *Process, lock string, takeTurn []action) (actions []action) {
+	if lock != "" {
+		links := p.links
+		if r.isShared { // p may have taken the lock through its rival's client
+			links = slices.Concat(links, r.rivalOf(p).links)
+		}
+		actions = append(actions, ioCall(func() { p.deleteLock(lock, links) }))
+	}
+	actions = append(actions, update(func() { r.giveTurn(r.rivalOf(p)) }))
+	actions = append(actions, takeTurn...)
+	if p.HasClaim() { // a relay may give up its transaction while it waits for its turn
+		actions = append(actions, update(func() { r.relay.HasLostClaim = !p.HasClaim() }))
+	}
+	return actions
+}

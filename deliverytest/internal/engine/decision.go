@@ -1,0 +1,136 @@
+package engine
+
+import (
+	"time"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/idle"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
+)
+
+// This file has the only function in which an operation waits. All other code on the path of an
+// operation holds run.mu from its first line to its last. Such code makes a decision, which lists
+// what is to happen, and [run.carryOut] then goes through the list.
+
+// A decision says what happens to one operation, or to one response.
+type decision struct {
+	// process is the process whose code has made the operation. Its end cuts short each wait.
+	process *Process
+	// actions lists what happens before the proxy gets the verdict, in order.
+	actions []action
+	// verdict is what the proxy gets, unless a [cutIf] action applies.
+	verdict op.Verdict
+	// responseVerdict is the verdict that the operation's response will get.
+	responseVerdict op.Verdict
+	// onResponse decides about the operation's response. It is called with run.mu held.
+	// If it is nil, the response passes.
+	onResponse func(op.Response) decision
+}
+
+// add appends actions to d.
+func (d *decision) add(actions ...action) { d.actions = append(d.actions, actions...) }
+
+// An action is one part of a [decision]. It has one of the types below.
+type action interface{ isAction() }
+
+type (
+	// An update changes the run. It is called with run.mu held, and must not block.
+	update func()
+	// An ioCall talks to a server or to the operating system. It is called without run.mu.
+	ioCall func()
+	// A sleep holds back the operation for a fixed time.
+	sleep time.Duration
+	// A waitWhile holds back the operation while a condition is true. The condition is called with
+	// run.mu held. It may depend only on the turn and on phases, whose changes signal run.changed.
+	waitWhile func() bool
+	// A pollWhile holds back the operation while a condition is true, and checks that periodically.
+	pollWhile struct {
+		// condition is called with run.mu held.
+		condition func() bool
+		// limit is the longest time to wait, or 0 for no limit.
+		limit time.Duration
+	}
+	// An awaitTurn holds back the operation until its process has the turn. In a race, it also
+	// waits until each statement of the rival has either finished or is blocked by a lock.
+	awaitTurn struct{}
+	// A cutIf skips the remaining actions and changes the verdict to Cut, if a condition is true.
+	// The condition is called with run.mu held.
+	cutIf func() bool
+)
+
+func (update) isAction()    {}
+func (ioCall) isAction()    {}
+func (sleep) isAction()     {}
+func (waitWhile) isAction() {}
+func (pollWhile) isAction() {}
+func (awaitTurn) isAction() {}
+func (cutIf) isAction()     {}
+
+// carryOut calls decide with r.mu held, and performs the actions of the decision. It returns the
+// decision with its final verdict.
+//
+// carryOut releases r.mu only while an action blocks. If no action blocks, the decision and all
+// its updates are therefore one atomic step.
+func (r *run) carryOut(decide func() decision) decision {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	unlocked := func(block func()) {
+		r.mu.Unlock()
+		defer r.mu.Lock()
+		block()
+	}
+	d := decide()
+	p := d.process
+	for _, a := range d.actions {
+		switch a := a.(type) {
+		case update:
+			a()
+		case ioCall:
+			unlocked(a)
+		case sleep:
+			unlocked(func() { p.sleep(time.Duration(a)) })
+		case waitWhile:
+			for a() {
+				r.changed.Wait()
+			}
+		case pollWhile:
+			began := time.Now()
+			for !p.hasEnded() && a.condition() && (a.limit == 0 || time.Since(began) < a.limit) {
+				unlocked(func() { p.sleep(pollInterval) })
+			}
+		case awaitTurn:
+			rival := r.rivalOf(p)
+			for {
+				for p.lacksTurn() {
+					r.changed.Wait()
+				}
+				if p.hasEnded() || rival == nil || len(rival.sessions) == 0 {
+					break
+				}
+				// A statement of the rival is under way. It may have just got a lock that p released.
+				isBlocked := false
+				unlocked(func() {
+					isBlocked = r.isBlocked(rival)
+					if !isBlocked {
+						time.Sleep(time.Millisecond)
+					}
+				})
+				if isBlocked && !p.lacksTurn() {
+					break
+				}
+			}
+		case cutIf:
+			if a() {
+				return decision{process: p, verdict: op.Cut}
+			}
+		}
+	}
+	return d
+}
+
+// hasEnded reports whether p has crashed or was stopped. The caller holds run.mu.
+func (p *Process) hasEnded() bool { return p.Phase == idle.Ended }
+
+// lacksTurn reports whether p is at work while another process has the turn. A process that is not
+// at work needs no turn: the relay of an idle program may hold a lock that its rival waits for.
+// The caller holds run.mu.
+func (p *Process) lacksTurn() bool { return p.Phase == idle.Working && p.run.turn != p }
