@@ -35,7 +35,7 @@ var (
 func claimFile(t *testing.T, q plan.Method) (string, error) {
 	name := filepath.Join("testdata", "deliverytest", notInFileName.ReplaceAllString(t.Name(), "_")+"."+string(q)+".json")
 	if _, isTaken := filesInUse.LoadOrStore(name, true); isTaken {
-		return "", fmt.Errorf("a second call of %s would have the same recorded file; put each into a subtest of its own", q)
+		return "", fmt.Errorf("a second call of %s would have the same golden file; put each into a subtest of its own", q)
 	}
 	t.Cleanup(func() { filesInUse.Delete(name) })
 	return name, nil
@@ -50,7 +50,7 @@ func compareWithFile(t *testing.T, test *engine.Test, name string) (note string,
 	}
 	command := fmt.Sprintf("%s=1 go test -run '%s'", recordVariable, pattern(t))
 	if errors.Is(err, fs.ErrNotExist) {
-		return "", fmt.Errorf("the undisturbed result is not recorded yet. Check that it has each effect that you expect:\n%sThen write %s with: %s",
+		return "", fmt.Errorf("the final state of the fault-free run is not recorded yet. Check that it has each effect that you expect:\n%sThen write %s with: %s",
 			recorder.Record(final).Encode(), name, command)
 	} else if err != nil {
 		return "", err
@@ -61,7 +61,7 @@ func compareWithFile(t *testing.T, test *engine.Test, name string) (note string,
 		}
 	}
 	if differences := recorder.Diff(recorded, final); len(differences) > 0 {
-		return "", fmt.Errorf("with nothing disturbed, the result is not that in %s: %s\nIf this is intended, record it again: %s", name, describeChanges(differences), command)
+		return "", fmt.Errorf("without any fault, the final state differs from %s: %s\nIf this is intended, record it again: %s", name, describeChanges(differences), command)
 	}
 	isUnknown := recorded.Unknown()
 	if added := slices.DeleteFunc(final.Without(test.Ignores).Sources(), func(s string) bool { return !isUnknown(s, "") }); len(added) > 0 {
@@ -83,7 +83,7 @@ func record(test *engine.Test, name string, earlier *state.GoldenFile) (note str
 	}
 	switch isCI := !slices.Contains([]string{"", "0", "false"}, strings.ToLower(os.Getenv("CI"))); {
 	case len(differences) > 0 && isCI:
-		return "", fmt.Errorf("the result is not that in %s, which is not overwritten while CI is set: %s", name, describeChanges(differences))
+		return "", fmt.Errorf("the final state differs from %s, which is not overwritten while CI is set: %s", name, describeChanges(differences))
 	case len(differences) > 0: // the log of a test that passes shows only with -v
 		fmt.Printf("recording changes %s: %s\n", name, describeChanges(differences))
 	case earlier != nil && earlier.HasSameFields(file):

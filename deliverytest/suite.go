@@ -39,7 +39,7 @@ func (s Service[M]) test(t *testing.T, q plan.Method, messages []M) {
 	sources := source.NewIndex(packageDir)
 	spec := s.spec(q, messages, database, sources)
 	spec.IsPartial, spec.MustPublish = selectsSubtests(t), hasRecordedMessages(file, spec.Ignores)
-	spec.OnPlan = func(trials int) { t.Logf("the test has %d disturbed runs", trials) }
+	spec.OnPlan = func(trials int) { t.Logf("the test has %d scenarios", trials) }
 	test := engine.New(spec)
 	defer func() {
 		t.Helper()
@@ -94,7 +94,7 @@ func (s Service[M]) validate(q plan.Method, messages int) error {
 	case messages == 1 && (q == plan.AnyOrder || q == plan.Late):
 		return fmt.Errorf("%s needs at least two messages", q)
 	case messages > 100:
-		return fmt.Errorf("%s takes at most 100 messages, since each gets runs of its own. Two for each handler are mostly enough", q)
+		return fmt.Errorf("%s takes at most 100 messages, since each gets scenarios of its own. Two for each handler are mostly enough", q)
 	case messages > 4 && q == plan.AnyOrder:
 		return errors.New("AnyOrder tries each order, and so takes at most four messages")
 	}

@@ -68,7 +68,7 @@ func acceptCases() []testCase {
 			}
 			return run(ctx, a.db, creditSQL, e.Account, e.Cents)
 		}).Accept("failure at UPDATE accounts", why))},
-		{name: "oneLineForOneBug", fails: `publish notices  \[accept_test.go:\d+\].*This cause fails \d\d runs[^\n]*\n[^\n]*\n[^\n]*Accept\("` + notices + `", "REASON"\)\n[^\n]*recorded`, test: messages(noticing(credit))},
+		{name: "oneLineForOneBug", fails: `publish notices  \[accept_test.go:\d+\].*This cause fails \d\d scenarios[^\n]*\n[^\n]*\n[^\n]*Accept\("` + notices + `", "REASON"\)\n[^\n]*recorded`, test: messages(noticing(credit))},
 		{name: "thatLineAccepted", test: messages(noticing(credit).Accept(notices, why))},
 		{name: "otherHarmStillChecked", only: "message_1/crash", fails: `Accept\("crash: accounts.cents too low", `, test: messages(noticing(func(ctx context.Context, a *app, e event) error {
 			if isNew, err := changes(ctx, a.db, claimSQL, e.ID); err != nil || !isNew {
@@ -78,7 +78,7 @@ func acceptCases() []testCase {
 		}).Accept(notices, why))},
 		{name: "plainDuplicateStillChecked", only: "message_1/duplicate$", fails: "sms gets a second copy", test: messages(plain.Accept("crash, duplicate race: copies of sms", why))},
 		{name: "timeOfLastUse", fails: `time of last use, add to Ignore: "accounts.last_seen"\n[^\n]*recorded`, test: requests(touching)},
-		{name: "unneededAcceptance", fails: `no run of Messages needs Accept\("copies of sms"\) at accept_test.go:\d+`, test: messages(newService("", setStatus).Accept("copies of sms", why))},
+		{name: "unneededAcceptance", fails: `no scenario of Messages needs Accept\("copies of sms"\) at accept_test.go:\d+`, test: messages(newService("", setStatus).Accept("copies of sms", why))},
 		{name: "acceptanceWithoutReason", fails: "needs a reason", test: messages(plain.Accept("copies of sms", "REASON"))},
 	}
 }

@@ -61,7 +61,7 @@ func inboxCases() []testCase {
 			a.memory[e.ID] = err == nil
 			return err
 		})},
-		{name: "ackOnFailure", only: "message_1/failure", fails: "BEGIN fails once, " + lost + `.*INSERT inbox fails once, .*FAILS.*fails 4 runs.*Accept\("failure: accounts.cents too low, missing inbox"`, test: of(func(ctx context.Context, a *app, e event) error {
+		{name: "ackOnFailure", only: "message_1/failure", fails: "BEGIN fails once, " + lost + `.*INSERT inbox fails once, .*FAILS.*fails 4 scenarios.*Accept\("failure: accounts.cents too low, missing inbox"`, test: of(func(ctx context.Context, a *app, e event) error {
 			_ = credit(ctx, a, e)
 			return nil
 		})},
@@ -112,7 +112,7 @@ func inboxCases() []testCase {
 		{name: "unstableKey", only: "message_1/duplicate$", fails: `payments has the extra row .*<new payments.id>`, test: messages(payments(func(event) string { return rand.Text() }))},
 
 		{name: "retriesUntilDone", test: of(retrying(1000, nil))},
-		{name: "givesUp", only: "message_1/outage", fails: "the database refuses each step from BEGIN on, " + lost, test: of(retrying(10, nil))},
+		{name: "givesUp", only: "message_1/outage", fails: "the database refuses each operation from BEGIN on, " + lost, test: of(retrying(10, nil))},
 		{name: "deadLetter", test: messages(withDeadLetters("publish:credits.dead"))},
 		{name: "duplicateIsDeadLetter", only: "message_1/duplicate$", fails: "message 1 ends as a dead letter each time.*(PostgreSQL answers: duplicate key|(MySQL|MariaDB) answers: Duplicate entry)", test: func(t *testing.T) {
 			s := newService("", func(ctx context.Context, a *app, e event) error {

@@ -38,7 +38,7 @@ func misuseCases() []testCase {
 	return []testCase{
 		{name: "noMessages", fails: "Messages needs something to send", test: func(t *testing.T) { newService("", credit).Messages(t) }},
 		{name: "manyMessages", fails: "takes at most 100 messages", test: messages(newService("", credit), make([]event, 101)...)},
-		{name: "manyRuns", fails: `need \d+ disturbed runs, and a test may have 3000`, test: func(t *testing.T) {
+		{name: "manyRuns", fails: `need \d+ scenarios, and a test may have 3000`, test: func(t *testing.T) {
 			var events []event
 			for i := range 80 {
 				events = append(events, event{Account: "ann", Status: fmt.Sprint(i), Version: i + 1})
@@ -59,7 +59,7 @@ func misuseCases() []testCase {
 		{name: "noEffect", fails: "message 1 succeeds, but changes nothing", test: messages(newService("", setStatus), event{Account: "nobody"})},
 		{name: "onlyClaims", fails: "message 1 succeeds, but changes only inbox", test: messages(newService("", credit), event{ID: "e1", Account: "nobody"})},
 		{name: "noStatement", fails: "sends no statement through Process.URL", test: of(func(_ context.Context, a *app, e event) error { return a.Publish("sms", e) })},
-		{name: "alwaysFails", fails: "with nothing disturbed, message 1 fails: broken", test: of(func(context.Context, *app, event) error { return errors.New("broken") })},
+		{name: "alwaysFails", fails: "without any fault, message 1 fails: broken", test: of(func(context.Context, *app, event) error { return errors.New("broken") })},
 		{name: "errorWithPassword", fails: `message 1 fails: cannot use postgres://\w+:xxxxx@127`, test: of(func(_ context.Context, a *app, _ event) error { return errors.New("cannot use " + a.URL()) })},
 		{name: "randomDecision", fails: `two runs end differently.*accounts.status is "declined", but should be "approved"`, test: of(func(ctx context.Context, a *app, e event) error {
 			e.Status = []string{"declined", "approved"}[runs.Add(1)%2]
@@ -82,7 +82,7 @@ func misuseCases() []testCase {
 			}
 			return nil
 		})))},
-		{name: "leavesTransactionOpen", only: "message_1/failure_at_cache", fails: `cannot tell.*a transaction that was left open.*To repeat this run[^\n]*\nFAIL`, test: messages(hasty(newService("", func(ctx context.Context, a *app, e event) error {
+		{name: "leavesTransactionOpen", only: "message_1/failure_at_cache", fails: `cannot tell.*a transaction that was left open.*To repeat this scenario[^\n]*\nFAIL`, test: messages(hasty(newService("", func(ctx context.Context, a *app, e event) error {
 			tx, err := a.db.BeginTx(ctx, nil)
 			if err == nil {
 				err = errors.Join(run(ctx, tx, guardSQL, e.Account, e.Status, e.Version), a.Step("cache DEL", func() error { return nil }))
@@ -92,7 +92,7 @@ func misuseCases() []testCase {
 			}
 			return tx.Commit()
 		})))},
-		{name: "worksAfterReturn", fails: "this step ran although no handler was running: publish sms", test: of(func(ctx context.Context, a *app, e event) error {
+		{name: "worksAfterReturn", fails: "this operation ran although no handler was running: publish sms", test: of(func(ctx context.Context, a *app, e event) error {
 			err := setStatus(ctx, a, e)
 			go func() {
 				time.Sleep(20 * time.Millisecond)

@@ -63,9 +63,9 @@ func kafkaCases() (cases []testCase) {
 		program("franz-go relay leader", "", ""),
 		program("franz-go relay changing-poll", "", "does not open a Port, subscribe to a broker or poll the database twice"),
 		program("franz-go server none TICK=1s", "", ""),
-		program("franz-go server after-commit", firstRequest+"^crash_at_publish", "neither all of its effects nor none"),
+		program("franz-go server after-commit", firstRequest+"^crash_at_publish", "is not atomic"),
 		program("franz-go server inside-tx", firstRequest+"^failure_at_COMMIT", "the topic receipts gets the extra message"),
-		program("franz-go server answers-first", firstRequest+"^crash_at_UPDATE_lockers", bookingLost+".*answers with a success"),
+		program("franz-go server answers-first", firstRequest+"^crash_at_UPDATE_lockers", bookingLost+".*responds with a success"),
 		program("franz-go server no-relay", "", "stores a row in outbox, but the test sees no poll"))
 }
 
@@ -88,7 +88,7 @@ func rabbitCases() []testCase {
 		program("amqp consumer rejects", failedWork, bookingLost+".*rejects the message"),
 		program("amqp consumer afterthought-1s", firstMessage+"^crash_at_UPDATE_lockers_", "lockers.free is 9, but should be 8"),
 		program("amqp consumer afterthought-1m", duplicate, ""), // the blind spot
-		program("amqp consumer never-acks", "", "with nothing disturbed, the program does not acknowledge its message"),
+		program("amqp consumer never-acks", "", "without any fault, the program does not acknowledge its message"),
 		program("amqp consumer does-nothing", "", "has not connected to Process.URL"),
 		program("amqp consumer twice", duplicate, bookedTwice),
 		program("amqp consumer auto-ack-twice", duplicate, bookedTwice),
@@ -131,7 +131,7 @@ func natsCases() []testCase {
 		program("nats forwarder waits TICK=50ms", "messages_1_and_2", ""),
 		program("nats forwarder counts-own", firstMessage+"^crash_at_acknowledgement_", "lockers.free is 209, but should be 109"),
 		{name: "nats relay to a foreign stream", test: func(t *testing.T) { foreign.test(t, foreign.service()) }},
-		program("nats relay no-stream", "", "with nothing disturbed.*which no stream stores"),
+		program("nats relay no-stream", "", "without any fault.*which no stream stores"),
 		program("nats relay careless", firstRequest+"^no_confirmation", receiptLost),
 		program("nats relay transient", firstRequest+"^broker_restart", receiptLost),
 		program("nats relay mark-first", "", receiptLost),

@@ -24,7 +24,7 @@ func relayCases() []testCase {
 	return []testCase{
 		{name: "outbox", test: requests(withRelay(storeEvent(false), right.round))},
 		{name: "outboxOfConsumer", test: messages(withRelay(storeEvent(false), right.round))},
-		{name: "outboxOutsideTx", only: "request_1/crash", fails: "orders lacks.*neither all of its effects nor none|gets the extra message", test: requests(withRelay(storeEvent(true), right.round))},
+		{name: "outboxOutsideTx", only: "request_1/crash", fails: "orders lacks.*is not atomic|gets the extra message", test: requests(withRelay(storeEvent(true), right.round))},
 		{name: "afterCommit", only: "request_1/crash", fails: "crashes before publish orders.placed, " + unsent, test: requests(newService(outbox, func(ctx context.Context, a *app, e event) error {
 			var body string
 			if err := a.inTx(ctx, func(tx *sql.Tx) (err error) { body, err = place(tx, e); return err }); err != nil {

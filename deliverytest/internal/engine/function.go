@@ -27,7 +27,7 @@ func (f function) decide(p *Process, o op.Operation) (idle.Request, decision) {
 
 func (f function) workFor(p *Process, o op.Operation) *work {
 	if p.Phase == idle.Idle {
-		f.giveUpLocked(judge.Misuse, fmt.Sprintf("this step ran although no handler was running: %s\n"+
+		f.giveUpLocked(judge.Misuse, fmt.Sprintf("this operation ran although no handler was running: %s\n"+
 			"Work that goes on after the acknowledgement is lost in a crash, so do it before the handler returns.\n"+
 			"If it belongs to a relay, do not run its loop, not even for a limited time, but pass one round to Process.Relay", state.Short(o.Text)))
 		return nil

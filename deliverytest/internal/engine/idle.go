@@ -43,7 +43,7 @@ func (p *Process) awaitIdle(quiet func() time.Duration) error {
 		if isStopping {
 			return "stop", nil
 		} else if isBusy {
-			return "finish a step", nil
+			return "finish an operation", nil
 		}
 		isBlocked := p.IsStandby && r.isBlocked(p)
 		r.locked(func() { poll = p.AwaitedPoll(isBlocked, time.Now()) })
@@ -61,7 +61,7 @@ func (p *Process) awaitIdle(quiet func() time.Duration) error {
 		defer r.mu.Unlock()
 		p.Acknowledged = event
 		if poll == "" && !p.BecomesIdle(event, quiet(), time.Now()) {
-			return "stop making steps", nil
+			return "stop making operations", nil
 		}
 		return poll, nil
 	})

@@ -92,7 +92,7 @@ func (t *Test) Outcome(scenario *plan.Scenario) (*judge.Outcome, error) {
 	case len(o.Differences) == 0 && scenario.KeepsOrder():
 		o.Differences = t.reordered(scenario, o)
 	case len(o.Differences) > 0 && t.Method == plan.Messages && scenario.Script == plan.Race && first > 0 && first == scenario.Swap && t.isReply(first):
-		o.Differences, o.Tolerated = nil, []string{"a race in which " + t.Method.NameOf(first) + " comes first, since it answers what its predecessor sends"}
+		o.Differences, o.Tolerated = nil, []string{"a race in which " + t.Method.NameOf(first) + " comes first, since it is a reply to what its predecessor sends"}
 	}
 	return &o.Outcome, nil
 }

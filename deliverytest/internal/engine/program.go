@@ -80,7 +80,7 @@ func (g *program) holdBackground(p *Process, o op.Operation) (actions []action) 
 func (g *program) workFor(p *Process, o op.Operation) *work {
 	const maxSteps = 5000 // ends a loop that has no pause
 	if p.work != nil && len(p.work.Operations) >= maxSteps {
-		g.giveUpLocked(judge.TimedOut, fmt.Sprintf("the program keeps repeating its steps, and has made %d of them", maxSteps))
+		g.giveUpLocked(judge.TimedOut, fmt.Sprintf("the program keeps repeating its operations, and has made %d of them", maxSteps))
 		return nil
 	}
 	if g.onlyRelays && o.Kind == op.Publish && p.work != nil && p.work.HasPolled() { // as the fallback of a direct publish does
@@ -171,9 +171,9 @@ func (g *program) recordResponse(p *Process, w *work, err error) error {
 		switch {
 		case p.hasEnded(): // the crash is in the trace already
 		case err != nil:
-			g.trace.Event(p.name, "answers with the error: "+state.Short(err.Error()), "")
+			g.trace.Event(p.name, "responds with the error: "+state.Short(err.Error()), "")
 		case w.Delivery == nil: // it was a request, whose success counts as its acknowledgement
-			return g.admit(p, op.Operation{Kind: op.Ack, Name: op.Acknowledgement, Text: "answers with a success"})
+			return g.admit(p, op.Operation{Kind: op.Ack, Name: op.Acknowledgement, Text: "responds with a success"})
 		}
 		return decision{verdict: op.Pass}
 	})
@@ -189,7 +189,7 @@ func (g *program) sendDuringFault(p *Process, message int) error {
 		g.mu.Lock()
 		defer g.mu.Unlock()
 		if !g.faults.IsReached() {
-			return "make the step " + g.faults.Last().Operation.String(), nil
+			return "make the operation " + g.faults.Last().Operation.String(), nil
 		}
 		g.gets(p, message)
 		return "", nil
@@ -281,7 +281,7 @@ func (g *program) settle(_ int, want []state.Snapshot) error {
 		}
 		g.locked(func() { hasShifted = len(w.Operations) == steps })
 		if w.chances++; w.chances == maxRounds {
-			return g.giveUp(judge.TimedOut, "the program keeps working, and does not reach the right result")
+			return g.giveUp(judge.TimedOut, "the program keeps working, and does not reach the right final state")
 		}
 	}
 	return nil
@@ -343,7 +343,7 @@ func (g *program) checkTime(c *call, multiple time.Duration) error {
 	case isStarting:
 		return g.giveUp(judge.Misuse, text+". If it takes longer, raise Timeout"+hint)
 	case isCircling:
-		return g.giveUp(judge.TimedOut, text+", but keeps repeating its steps")
+		return g.giveUp(judge.TimedOut, text+", but keeps repeating its operations")
 	case isUnsettled && !g.isBlocked(p):
 		if text += ", nor try it again"; w.Delivery.Log != "" {
 			text += ". The commit of a later message would cover it"

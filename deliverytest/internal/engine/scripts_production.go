@@ -254,7 +254,7 @@ func (r *run) afterChange(i int, change func(*link) (string, error)) ([]state.Sn
 	for _, l := range r.current.linksTo(isBroker) {
 		text, err := change(l)
 		if err != nil {
-			return nil, r.giveUp(judge.Misuse, fmt.Sprintf("disturbing %s: %v", l.backend.Name, err))
+			return nil, r.giveUp(judge.Misuse, fmt.Sprintf("injecting a fault into %s: %v", l.backend.Name, err))
 		} else if text != "" {
 			r.locked(func() { r.trace.Event(judge.Nobody, text, r.faults.Last().Kind.Remark) })
 		}

@@ -108,7 +108,7 @@ func (t *Test) begin(makeFaultFreeRun func() error) (scenarios []*plan.Scenario,
 	t.FixedPort = t.fixedPort
 	scenarios, notes = plan.Scenarios(t.Method, &t.FaultFreeRun)
 	if len(scenarios) > maxScenarios {
-		return nil, nil, fmt.Errorf("these messages need %d disturbed runs, and a test may have %d. Divide them among several tests; two for each handler are mostly enough", len(scenarios), maxScenarios)
+		return nil, nil, fmt.Errorf("these messages need %d scenarios, and a test may have %d. Divide them among several tests; two for each handler are mostly enough", len(scenarios), maxScenarios)
 	}
 	t.OnPlan(len(scenarios))
 	t.executeAhead(scenarios)

@@ -189,5 +189,5 @@ func (s *State) HasStalled() bool {
 
 // Missed describes a run in which the operation of the last fault has not come.
 func (s *State) Missed() string {
-	return fmt.Sprintf("the step %q of the undisturbed run did not come this time, so this run shows nothing", s.Last().Operation)
+	return fmt.Sprintf("the operation %q of the fault-free run did not come this time, so this scenario shows nothing", s.Last().Operation)
 }

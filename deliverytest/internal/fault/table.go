@@ -30,7 +30,7 @@ var (
 	}
 	// Outage makes a server fail from an operation on, for more attempts than a bounded retry makes.
 	Outage = &Kind{
-		Name: "outage", Class: AnyFault, Fits: canStartOutage, When: "%[2]s refuses each step from %[1]s on",
+		Name: "outage", Class: AnyFault, Fits: canStartOutage, When: "%[2]s refuses each operation from %[1]s on",
 		Effect:   Effect{Before: op.Fail, Then: KeepFailing, Remark: "FAILS"},
 		Prolongs: Failure,
 	}
@@ -43,7 +43,7 @@ var (
 	// crash after the operation, in a process that lives on without its connection.
 	AmbiguousFailure = &Kind{
 		Name: "late answer", Fits: takesEffect, When: "%[1]s takes effect, but its caller gets an error",
-		Effect:   Effect{After: op.Fail, Remark: "TAKES EFFECT, but its answer is lost"},
+		Effect:   Effect{After: op.Fail, Remark: "TAKES EFFECT, but its response is lost"},
 		Repeats:  []*Kind{Crash, Failure, CutConnection},
 		MayStall: true,
 	}

@@ -156,16 +156,16 @@ func (j *Judge) report(c cause) string {
 	}
 	lines := []string{describe(shown.Scenario, wrongResults, 10)}
 	if len(shown.Want) > 1 && j.Method == plan.Requests && shown.Err == nil && wrongResults[0].Kind != state.Duplicate {
-		lines = append(lines, "The request has neither all of its effects nor none.")
+		lines = append(lines, "The request is not atomic: it has only some of its effects.")
 	}
 	if shown.IsStranded {
 		lines = append(lines, "The relay has left a row unfinished. If a slower loop frees it, raise Timeout.")
 	}
 	lines = append(lines, "What happened (each letter is a process):", strings.TrimSuffix(shown.Trace.Located(j.Locate), "\n"))
 	if runs > 1 {
-		lines = append(lines, fmt.Sprintf("This cause fails %d runs.", runs))
+		lines = append(lines, fmt.Sprintf("This cause fails %d scenarios.", runs))
 	}
-	lines = append(lines, fmt.Sprintf("To repeat this run: go test -run '%s'", shown.pattern))
+	lines = append(lines, fmt.Sprintf("To repeat this scenario: go test -run '%s'", shown.pattern))
 	return strings.Join(append(lines, c.advice()...), "\n")
 }
 

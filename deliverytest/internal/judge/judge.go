@@ -115,10 +115,10 @@ func describe(t *plan.Scenario, wrongResults []wrongResult, limit int) string {
 // Notes returns lines about the differences that needed no acceptance, and about the runs that have met no fault.
 func (j *Judge) Notes() (notes []string) {
 	if len(j.tolerated) > 0 {
-		notes = append(notes, "excused "+strings.Join(j.tolerated, "; "))
+		notes = append(notes, "tolerated "+strings.Join(j.tolerated, "; "))
 	}
 	if len(j.faultless) > 0 {
-		notes = append(notes, "the service does not make the step of these runs in their situation, so only that is tried: "+strings.Join(j.faultless, "; "))
+		notes = append(notes, "in these scenarios the service does not make the operation at which the fault was to be injected, so they ran without it: "+strings.Join(j.faultless, "; "))
 	}
 	return notes
 }
@@ -127,7 +127,7 @@ func (j *Judge) Notes() (notes []string) {
 func (j *Judge) Unneeded() (errs []error) {
 	for _, a := range j.Accepted {
 		if !slices.Contains(j.needed, a.What) {
-			errs = append(errs, fmt.Errorf("no run of %s needs Accept(%q) at %s; remove it", j.Method, a.What, a.At))
+			errs = append(errs, fmt.Errorf("no scenario of %s needs Accept(%q) at %s; remove it", j.Method, a.What, a.At))
 		}
 	}
 	return errs

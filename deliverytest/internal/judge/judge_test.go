@@ -186,7 +186,7 @@ func TestAcceptances(t *testing.T) {
 func TestUnneeded(t *testing.T) {
 	j, r := accepting("crash at COMMIT"), crash("COMMIT")
 	v := j.Decide(r.Scenario, r.Outcome, "")
-	if got, want := fmt.Sprint(j.Unneeded()), `[no run of Messages needs Accept("crash at COMMIT") at a_test.go:1; remove it]`; got != want || v.Failure != "" {
+	if got, want := fmt.Sprint(j.Unneeded()), `[no scenario of Messages needs Accept("crash at COMMIT") at a_test.go:1; remove it]`; got != want || v.Failure != "" {
 		t.Errorf("got %+v and %s, want %s", v, got, want)
 	}
 }
@@ -206,15 +206,15 @@ func TestReport(t *testing.T) {
 	decide(j, []run{crash("BEGIN", "extra a"), r})
 	const want = `if WHEN, extra a
 and missing b
-The request has neither all of its effects nor none.
+The request is not atomic: it has only some of its effects.
 The relay has left a row unfinished. If a slower loop frees it, raise Timeout.
 What happened (each letter is a process):
   A     COMMIT  [a.go:7]   <-- CRASHES
-This cause fails 2 runs.
-To repeat this run: go test -run 'PATTERN'
+This cause fails 2 scenarios.
+To repeat this scenario: go test -run 'PATTERN'
 If this is intended: .Accept("crash: extra a, missing b", "REASON")
 If what is extra is a dead letter or a log, list it in DeadLetters or Ignore.`
-	if got := j.Causes(); len(got) != 1 || got[0] != want || !slices.Equal(j.Notes(), []string{"excused copies of t"}) {
+	if got := j.Causes(); len(got) != 1 || got[0] != want || !slices.Equal(j.Notes(), []string{"tolerated copies of t"}) {
 		t.Errorf("got %q, and\n%s", j.Notes(), strings.Join(got, "\n"))
 	}
 	r = duplicate(strings.Split("abcde", "")...)

@@ -125,7 +125,7 @@ func (a *Tolerance) whyTolerated(d state.Difference) string {
 	case d.Kind == state.Duplicate && d.HasNamedID && a.HasLostConfirmation:
 		return "which a client sends again with the same ID"
 	case a.Faults.Last().Kind.AddsMessage && (d.Kind == state.Extra || d.Kind == state.Duplicate && !a.isUsual(d.Source, "")):
-		return "which an unreadable message has left"
+		return "which a malformed message has left"
 	case d.Kind == state.Missing && a.Faults.IsInjected() && a.Faults.Last().IsInRelay && a.HasDeadLetter:
 		return "for which the relay has kept a dead letter"
 	case d.Kind == state.Missing && a.HasShiftedTimes && a.Relay.Uses(d.Source, "DELETE "):

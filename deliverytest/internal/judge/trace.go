@@ -73,7 +73,7 @@ func (s *Trace) LastLine() string { return state.Short(s.lines[len(s.lines)-1].t
 func (s *Trace) Crashes(p string, index int) {
 	if len(s.lines) > index+1 {
 		s.lines[index].remark = "HANGS"
-		s.Event(p, "still has no answer to the step that hangs", "the process CRASHES")
+		s.Event(p, "still has no response to the operation that hangs", "the process CRASHES")
 	}
 }
 
@@ -134,7 +134,7 @@ func (s *Trace) Explain(err error) error {
 	case len(s.lines) == 0:
 		return fmt.Errorf("%w.\n%s", err, s)
 	}
-	return fmt.Errorf("with nothing disturbed, %w.\nWhat happened:\n%s", err, s)
+	return fmt.Errorf("without any fault, %w.\nWhat happened:\n%s", err, s)
 }
 
 func (s Trace) String() string { return s.Located(nil) }

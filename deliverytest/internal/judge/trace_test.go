@@ -29,7 +29,7 @@ func TestStory(t *testing.T) {
 			line := s.Operation("A", "COMMIT", "CRASHES")
 			s.Event("A", "answers", "")
 			s.Crashes("A", line)
-		}, "  A     COMMIT   <-- HANGS\n  A answers\n  A still has no answer to the step that hangs   <-- the process CRASHES\n"},
+		}, "  A     COMMIT   <-- HANGS\n  A answers\n  A still has no response to the operation that hangs   <-- the process CRASHES\n"},
 		{"usual output is left out", func(s *Trace) {
 			var undisturbed Trace
 			undisturbed.Prints("A", "10:00:01 handles m1")
@@ -79,5 +79,5 @@ func TestExplain(t *testing.T) {
 	s.Prints("A", "no")
 	check("it fails.\nThe last output")
 	s.Event("A", "starts", "")
-	check("with nothing disturbed, it fails.\nWhat happened:\n  A starts")
+	check("without any fault, it fails.\nWhat happened:\n  A starts")
 }

@@ -180,7 +180,7 @@ func TestOutages(t *testing.T) {
 		scenarios, _ := Scenarios(Requests, ref)
 		return scenarios[slices.IndexFunc(scenarios, func(t *Scenario) bool { return t.Kind.Name == "outage" })]
 	}
-	if got := outage(function(1, []string{"SELECT a"})); got.IsLong || got.Shorter.Label() != "failure at SELECT a" || got.When != "the database refuses each step from SELECT a on" {
+	if got := outage(function(1, []string{"SELECT a"})); got.IsLong || got.Shorter.Label() != "failure at SELECT a" || got.When != "the database refuses each operation from SELECT a on" {
 		t.Errorf("for a function, got %+v", got)
 	}
 	if got := outage(program(1, nil, "SELECT a")); !got.IsLong || got.Shorter != nil {

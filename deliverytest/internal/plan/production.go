@@ -41,7 +41,7 @@ func (p planner) consumerBacklogs() (scenarios []*Scenario) {
 	}
 	if second.Delivery.Malformed() != "" {
 		scenarios = append(scenarios, &Scenario{
-			Kind: fault.MalformedMessage, Subject: "backlog", When: "an unreadable message waits before message 1",
+			Kind: fault.MalformedMessage, Subject: "backlog", When: "a malformed message waits before message 1",
 			Script: Poison, Messages: []int{1, 0}, Faults: []fault.Fault{{Kind: fault.MalformedMessage}},
 		})
 	}
