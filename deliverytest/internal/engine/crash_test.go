@@ -3,6 +3,7 @@
 package engine
 
 import (
+	"context"
 	"testing"
 	"time"
 
@@ -29,6 +30,32 @@ func TestCrashes(t *testing.T) {
 			name: "an inbox row before the effect", service: service{handle: recordsFirst}, only: "crash",
 			fails: []string{"crash: accounts.cents too low"},
 			says:  `A +INSERT inbox\n +A +UPDATE accounts +<-- the process CRASHES before this\n +B gets message 1`,
+		},
+		{
+			name: "an inbox row after the effect", only: "duplicate$|crash",
+			service: service{handle: func(a *app, e event) error {
+				if seen, err := a.db.find("inbox", noLock, withID(e.ID)); err != nil || len(seen) > 0 {
+					return err
+				}
+				if err := addCents(a.db, e); err != nil {
+					return err
+				}
+				_, err := a.db.insert("inbox", row{ID: e.ID})
+				return err
+			}},
+			fails: []string{"crash: accounts.cents too high"},
+		},
+		{
+			name: "an inbox whose answer is ignored", only: "duplicate$|crash",
+			service: service{handle: func(a *app, e event) error {
+				return a.db.inTx(func(tx db) error {
+					if _, err := tx.insert("inbox", row{ID: e.ID}); err != nil {
+						return err
+					}
+					return addCents(tx, e)
+				})
+			}},
+			fails: []string{"redelivery: accounts.cents too high"},
 		},
 		{
 			name: "an inbox row outside the transaction", only: "crash",
@@ -87,6 +114,14 @@ func TestCrashes(t *testing.T) {
 		{name: "an outbox passes each scenario", service: service{handle: storeEvent, relay: relayWith(skipLocked)}, method: plan.Requests},
 		{
 			name: "a relay deletes a row before it publishes", service: service{handle: storeEvent, relay: relayDeletingFirst}, only: "crash at relay",
+			fails: []string{"crash: missing publish:credited"},
+		},
+		{
+			name: "the first of two relays deletes before it publishes", only: "crash at relay",
+			service: service{handle: storeEvent, relay: func(*app) error { return nil }, start: func(a *app) error {
+				a.Relay(func(context.Context) error { return relayDeletingFirst(a) })
+				return nil
+			}},
 			fails: []string{"crash: missing publish:credited"},
 		},
 		{name: "a lease of minutes ends", service: service{handle: storeEvent, relay: leasingRelay(5 * time.Minute)}, only: "crash at relay"},

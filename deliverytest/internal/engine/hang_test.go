@@ -81,6 +81,14 @@ func TestHangs(t *testing.T) {
 			}),
 			fails: []string{"crash: missing payments"}, says: "HANGS too",
 		},
+		{
+			name: "an acknowledgement waits for the retry", only: "crash at INSERT",
+			service: consumer(func(a *app, m received) {
+				for !within(a, 350*time.Millisecond, func() error { return credit(a, m.event) }) && a.alive.Err() == nil {
+				}
+				m.ack()
+			}),
+		},
 		{name: "workers acknowledge single messages", service: consumer(inPool), messages: 2, only: "overtaking"},
 		{
 			name: "workers commit an offset", service: consumer(inPool).with(brokerConfig{isLog: true}), messages: 2, only: "overtaking",

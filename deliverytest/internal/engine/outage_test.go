@@ -45,6 +45,30 @@ func TestOutages(t *testing.T) {
 	runCases(t, []testCase{
 		{name: "an ignored error", service: service{handle: ignoresErrors}, only: "failure", fails: []string{"failure: accounts.cents too low, missing inbox"}},
 		{name: "ignored errors are accepted", service: service{handle: ignoresErrors}, only: "failure|outage", accept: []string{"ignored errors"}},
+		{name: "each fault at one operation is accepted", service: service{handle: ignoresErrors}, only: "at COMMIT", accept: []string{"fault at COMMIT"}},
+		{
+			name: "a record of failed attempts", only: "failure",
+			service: service{handle: func(a *app, e event) error {
+				err := credit(a, e)
+				if err != nil {
+					a.db.insert("failed_attempts", row{ID: e.ID})
+				}
+				return err
+			}},
+			says: "tolerated failed_attempts",
+		},
+		{
+			name: "a relay ignores an error", only: "failure at relay publish",
+			service: service{handle: storeEvent, relay: func(a *app) error {
+				rows, err := a.db.find("outbox", noLock, everyRow)
+				for _, r := range rows {
+					a.announce(r.ID)
+					a.db.delete("outbox", withID(r.ID))
+				}
+				return err
+			}},
+			fails: []string{"failure: missing publish:credited"},
+		},
 		{name: "12 attempts end in the outage", service: service{handle: retrying(12, drop)}, only: "outage at BEGIN", fails: []string{lost}},
 		{name: "13 attempts outlast the outage", service: service{handle: retrying(13, drop)}, only: "outage at BEGIN"},
 		{name: "a shorter outage", service: service{handle: retrying(3, drop)}, only: "outage at BEGIN", configure: func(s *Spec) { s.Attempts = 2 }},

@@ -3,6 +3,9 @@
 package engine
 
 import (
+	"context"
+	"errors"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -42,7 +45,93 @@ func TestProductionFaults(t *testing.T) {
 			a.serve(storeEvent)
 		}}
 	}
+	// inBatches returns a consumer that settles all waiting messages with the one error that store returns.
+	inBatches := func(store func(*app, []event) error) service {
+		return consumer(func(a *app, first received) {
+			batch := []received{first}
+			ctx, cancel := context.WithTimeout(a.alive, 100*time.Millisecond)
+			defer cancel()
+			for m, ok := first.from.next(ctx); ok; m, ok = first.from.next(ctx) {
+				batch = append(batch, m)
+			}
+			var events []event
+			for _, m := range batch {
+				events = append(events, m.event)
+			}
+			err := store(a, events)
+			for _, m := range batch {
+				settleAfter(time.Second, func(*app, event) error { return err })(a, m)
+			}
+		})
+	}
+	// creditAll returns all errors, or only the last error.
+	creditAll := func(keepsErrors bool) func(*app, []event) error {
+		return func(a *app, events []event) (err error) {
+			for _, e := range events {
+				if !keepsErrors {
+					err = nil
+				}
+				err = errors.Join(err, credit(a, e))
+			}
+			return err
+		}
+	}
+	// uncheckedBulk ignores the error of a statement that it makes only for several messages.
+	uncheckedBulk := func(a *app, events []event) error {
+		if len(events) == 1 {
+			_, err := a.db.insert("payments", row{ID: events[0].ID})
+			return err
+		}
+		a.db.send(statement(op.Write, "COPY", "payments"), func(s *session) []row {
+			for _, e := range events {
+				s.written[rowKey{"payments", e.ID}] = &row{ID: e.ID}
+			}
+			return nil
+		})
+		return nil
+	}
+	// clearsAfterAny deletes all rows that it has read, if it has published at least one.
+	clearsAfterAny := func(a *app) error {
+		rows, err := a.db.find("outbox", noLock, everyRow)
+		for i, r := range rows {
+			if err := a.announce(r.ID); err != nil && i == 0 {
+				return err
+			} else if err != nil {
+				break
+			}
+		}
+		for _, r := range rows {
+			a.db.delete("outbox", withID(r.ID))
+		}
+		return err
+	}
 	runCases(t, []testCase{
+		{name: "a batch fails as a whole", service: inBatches(creditAll(true)), messages: 2, only: "backlog/(backlog|failure)"},
+		{name: "a batch keeps only its last error", service: inBatches(creditAll(false)), messages: 2, only: "backlog/failure", fails: []string{"failure: " + lost}},
+		{name: "a batch has a statement of its own", service: inBatches(uncheckedBulk), messages: 2, only: "backlog/failure", fails: []string{"failure: missing payments"}},
+		{name: "workers have their own variables", service: consumer(func(a *app, m received) { a.spawn(func() { correct(a, m) }) }), messages: 2, only: "backlog/backlog"},
+		{
+			name: "a relay deletes the rows behind a failure", service: service{handle: storeEvent, relay: clearsAfterAny}, method: plan.Requests, messages: 2, only: "backlog",
+			fails: []string{"failure: missing publish:credited"},
+		},
+		{
+			name: "an order that also differs without a fault", method: plan.Requests, only: "failure at publish",
+			service: func() service {
+				var calls atomic.Int32
+				return service{handle: func(a *app, _ event) error {
+					order := []int{1, 2}
+					if calls.Add(1) > 2 { // only the first two fault-free runs agree
+						order = []int{2, 1}
+					}
+					for _, n := range order {
+						for a.Publish("items", map[string]any{"key": "k", "n": n}) != nil && a.alive.Err() == nil {
+						}
+					}
+					return setStatus(a, events[0])
+				}}
+			}(),
+			says: "which differs without a fault too",
+		},
 		{name: "a consumer joins its group again", service: consumer(correct).with(brokerConfig{isLog: true}), messages: 2, only: "rebalance"},
 		{name: "a consumer joins its group only once", service: subscribesOnce, messages: 2, only: "rebalance", fails: []string{"rebalance: stall"}},
 		{name: "a consumer connects only once", service: subscribesOnce, messages: 2, only: "cut connection", fails: []string{"cut connection: stall"}},

@@ -139,6 +139,31 @@ func TestRaces(t *testing.T) {
 			fails: []string{"two relays: copies of credited"},
 		},
 		{
+			name: "two slow relays without a lock", only: "two relays at relay DELETE",
+			service: service{handle: storeEvent, relay: func(a *app) error {
+				a.sleep(5 * time.Second)
+				return relayWith(noLock)(a)
+			}},
+			fails: []string{"two relays: copies of credited"},
+		},
+		{name: "a lost update is accepted", service: service{handle: readThenWrite(noLock)}, messages: 2, only: "race", accept: []string{"race"}},
+		{
+			// Message 2 answers the event that message 1 publishes, so it cannot come first.
+			name: "a reply does not race with its request", messages: 2, only: "messages 2 and 1",
+			service: service{handle: func(a *app, e event) error {
+				if e.Version == 1 {
+					return storeEvent(a, e)
+				}
+				requests, err := a.db.find("outbox", noLock, everyRow)
+				if err != nil {
+					return err
+				}
+				_, err = a.db.update("accounts", func(r row) bool { return r.Cents > 0 }, func(r *row) { r.Version = 1 + len(requests) })
+				return err
+			}},
+			says: "tolerated a race in which message 2 comes first",
+		},
+		{
 			name: "two programs check before the transaction", service: consumer(settleAfter(time.Second, checkThenCredit)), only: "duplicate race",
 			fails: []string{"duplicate race: accounts.cents too high"},
 		},
@@ -199,6 +224,14 @@ func TestOrder(t *testing.T) {
 		},
 		{name: "a late message is only recorded", service: service{handle: announcing(true)}, method: plan.Late, messages: 2, only: "late"},
 		{name: "a late message is published", service: service{handle: announcing(false)}, method: plan.Late, messages: 2, only: "late", fails: []string{"late: extra publish:credited"}},
+		{
+			name: "only one state is final", method: plan.Late, messages: 2, only: "late",
+			service: service{handle: func(a *app, e event) error {
+				_, err := a.db.update("accounts", func(r row) bool { return r.Status != "open" }, func(r *row) { r.Status = e.Status })
+				return err
+			}},
+			fails: []string{"late: accounts.status"},
+		},
 		{
 			name: "the first message leads to a final state", method: plan.Late, messages: 2, only: "late",
 			service: service{handle: func(a *app, e event) error {
