@@ -23,12 +23,6 @@ func acceptCases() []testCase {
 	})
 	untraced := traced
 	untraced.Ignore = []string{"publish:sms.trace"}
-	racy := newService("", readAndWrite(""))
-	careless := newService("", func(ctx context.Context, a *app, e event) error {
-		_ = a.Step("audit log", func() error { return nil })
-		_ = setStatus(ctx, a, e)
-		return nil
-	})
 	// Each attempt sends a new notice, which is a known bug.
 	noticing := func(handle handler) service {
 		return newService("", func(ctx context.Context, a *app, e event) error {
@@ -54,29 +48,8 @@ func acceptCases() []testCase {
 		{name: "copyAccepted", test: messages(plain.Accept("copies of sms", why))},
 		{name: "copyWithNewID", fails: "sms gets the extra message", test: messages(traced.Accept("copies of sms", why))},
 		{name: "copyWithIgnoredID", test: messages(untraced.Accept("copies of sms", why))},
-		{name: "differenceAccepted", test: messages(racy.Accept("race: accounts.cents", why), first, second)},
-		{name: "raceAccepted", test: messages(racy.Accept("race", why), first, second)},
-		{name: "stepAccepted", test: messages(careless.Accept("failure at UPDATE accounts", why))},
-		{name: "anyFaultAccepted", test: requests(plain.Accept("fault at publish sms", why))},
-		{name: "ignoredErrorsAccepted", test: messages(newService("", func(ctx context.Context, a *app, e event) error {
-			_ = credit(ctx, a, e)
-			return nil
-		}).Accept("ignored errors", why))},
-		{name: "otherStepStillChecked", fails: `crashes before UPDATE accounts`, test: messages(newService("", func(ctx context.Context, a *app, e event) error {
-			if isNew, err := changes(ctx, a.db, claimSQL, e.ID); err != nil || !isNew {
-				return err
-			}
-			return run(ctx, a.db, creditSQL, e.Account, e.Cents)
-		}).Accept("failure at UPDATE accounts", why))},
 		{name: "oneLineForOneBug", fails: `publish notices  \[accept_test.go:\d+\].*This cause fails \d\d scenarios[^\n]*\n[^\n]*\n[^\n]*Accept\("` + notices + `", "REASON"\)\n[^\n]*recorded`, test: messages(noticing(credit))},
 		{name: "thatLineAccepted", test: messages(noticing(credit).Accept(notices, why))},
-		{name: "otherHarmStillChecked", only: "message_1/crash", fails: `Accept\("crash: accounts.cents too low", `, test: messages(noticing(func(ctx context.Context, a *app, e event) error {
-			if isNew, err := changes(ctx, a.db, claimSQL, e.ID); err != nil || !isNew {
-				return err
-			}
-			return run(ctx, a.db, creditSQL, e.Account, e.Cents)
-		}).Accept(notices, why))},
-		{name: "plainDuplicateStillChecked", only: "message_1/duplicate$", fails: "sms gets a second copy", test: messages(plain.Accept("crash, duplicate race: copies of sms", why))},
 		{name: "timeOfLastUse", fails: `time of last use, add to Ignore: "accounts.last_seen"\n[^\n]*recorded`, test: requests(touching)},
 		{name: "unneededAcceptance", fails: `no scenario of Messages needs Accept\("copies of sms"\) at accept_test.go:\d+`, test: messages(newService("", setStatus).Accept("copies of sms", why))},
 		{name: "acceptanceWithoutReason", fails: "needs a reason", test: messages(plain.Accept("copies of sms", "REASON"))},

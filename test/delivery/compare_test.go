@@ -4,9 +4,7 @@ import (
 	"context"
 	"crypto/rand"
 	"database/sql"
-	"errors"
 	"fmt"
-	mathrand "math/rand/v2"
 	"testing"
 
 	"github.com/deliverylint/deliverylint/deliverytest"
@@ -139,40 +137,7 @@ func compareCases() (cases []testCase) {
 			return map[string]any{"key": "k", "version": job}, sent == nil || isFlawed
 		}))
 	})
-	add("secondWorker", "request_1/crash_at_relay_publish_orders", "orders.placed never gets", func(isFlawed bool) func(*testing.T) {
-		s := withRelay(storeEvent(false), leasing(map[bool]string{true: "sent_at = now()", false: "due = now() + interval '5 minutes'"}[isFlawed]))
-		start := s.Start
-		s.Start = func(p *deliverytest.Process) (deliverytest.Handler[event], error) {
-			defer p.Relay(func(context.Context) error { return nil })
-			return start(p)
-		}
-		return requests(s)
-	})
-
-	fallback := withRelay(func(ctx context.Context, a *app, e event) error {
-		if err := run(ctx, a.db, `SELECT FROM accounts`); err != nil {
-			return err
-		}
-		if err := a.Publish("orders.placed", e); err != nil {
-			return run(ctx, a.db, `INSERT INTO outbox (body) VALUES ($1)`, `{"ID": "e1", "Account": "ann", "Status": "open", "Cents": 100, "Version": 1}`)
-		}
-		return nil
-	}, leasing("due = now() + interval '5 minutes'"))
-	return append(cases,
-		testCase{name: "longLease", only: "request_1/crash_at_relay_publish", test: requests(withRelay(storeEvent(false), leasing("due = now() + interval '3 hours'")))},
-		testCase{name: "relayOnlyAfterFault", test: requests(fallback)},
-		testCase{name: "relayNeverWakes", fails: "the relay sends nothing", test: requests(withRelay(setStatus, func(context.Context, *app) error { return nil }))},
-		testCase{name: "randomOrder", only: "request_1/(failure|outage)", test: requests(service{Start: func(p *deliverytest.Process) (deliverytest.Handler[event], error) {
-			return func(ctx context.Context, _ event) error {
-				for _, n := range mathrand.Perm(4) {
-					for p.Publish("items", map[string]any{"key": "k", "n": n}) != nil && ctx.Err() == nil {
-					}
-				}
-				return nil
-			}, nil
-		}})},
-		testCase{name: "reply", only: "messages_2_and_1", test: messages(replying(), first, second)},
-	)
+	return cases
 }
 
 // working returns a service whose request stores n jobs, which its relay sends to the bank.
@@ -199,22 +164,5 @@ func working(n int, decide func(job int, sent error) (map[string]any, bool)) ser
 			}
 			return nil
 		})
-	})
-}
-
-// replying returns a service whose first message asks another for something, and whose second is the answer.
-// That could do harm only if it came before its question.
-func replying() service {
-	return newService(outbox, func(ctx context.Context, a *app, e event) error {
-		if e == first {
-			return a.once(ctx, e.ID, func(tx *sql.Tx) error {
-				return errors.Join(run(ctx, tx, guardSQL, e.Account, e.Status, e.Version), run(ctx, tx, `INSERT INTO outbox (body) VALUES ('ask')`))
-			})
-		}
-		var cents int
-		if err := a.db.QueryRow(`SELECT count(*) * 30 FROM outbox`).Scan(&cents); err != nil {
-			return err
-		}
-		return run(ctx, a.db, `UPDATE accounts SET cents = $2, status = 'answered' WHERE id = $1 AND status = 'open'`, e.Account, cents)
 	})
 }

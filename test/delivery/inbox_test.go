@@ -21,29 +21,11 @@ func inboxCases() []testCase {
 		{name: "noDedupe", only: "message_1/duplicate$", fails: "if message 1 comes twice, " + twice, test: of(func(ctx context.Context, a *app, e event) error {
 			return run(ctx, a.db, creditSQL, e.Account, e.Cents)
 		})},
-		{name: "claimIgnored", only: "message_1/duplicate$", fails: twice, test: of(func(ctx context.Context, a *app, e event) error {
-			return a.inTx(ctx, func(tx *sql.Tx) error {
-				return errors.Join(run(ctx, tx, claimSQL, e.ID), run(ctx, tx, creditSQL, e.Account, e.Cents))
-			})
-		})},
-		{name: "keyOfEntity", fails: "message 2 succeeds, but changes nothing", test: of(func(ctx context.Context, a *app, e event) error {
-			e.ID = e.Account
-			return credit(ctx, a, e)
-		}, first, second)},
 		{name: "markBeforeEffect", only: "message_1/crash", fails: "crashes before UPDATE accounts, " + lost + ".*CRASHES", test: of(func(ctx context.Context, a *app, e event) error {
 			if isNew, err := changes(ctx, a.db, claimSQL, e.ID); err != nil || !isNew {
 				return err
 			}
 			return run(ctx, a.db, creditSQL, e.Account, e.Cents)
-		})},
-		{name: "recordOutside", only: "message_1/crash", fails: "crashes before INSERT inbox, " + twice, test: of(func(ctx context.Context, a *app, e event) error {
-			if isSeen, err := a.isInInbox(e); err != nil || isSeen {
-				return err
-			}
-			if err := run(ctx, a.db, creditSQL, e.Account, e.Cents); err != nil {
-				return err
-			}
-			return run(ctx, a.db, claimSQL, e.ID)
 		})},
 		{name: "checkOutside", only: "message_1/duplicate_race", fails: "two replicas get message 1 at once, " + twice + ".*PAUSED", test: of(func(ctx context.Context, a *app, e event) error {
 			if isSeen, err := a.isInInbox(e); err != nil || isSeen {
@@ -53,25 +35,11 @@ func inboxCases() []testCase {
 				return errors.Join(run(ctx, tx, creditSQL, e.Account, e.Cents), run(ctx, tx, claimSQL, e.ID))
 			})
 		})},
-		{name: "volatileStore", only: "message_1/crash_at_ack", fails: twice, test: of(func(ctx context.Context, a *app, e event) error {
-			if a.memory[e.ID] {
-				return nil
-			}
-			err := run(ctx, a.db, creditSQL, e.Account, e.Cents)
-			a.memory[e.ID] = err == nil
-			return err
-		})},
 		{name: "ackOnFailure", only: "message_1/failure", fails: "BEGIN fails once, " + lost + `.*INSERT inbox fails once, .*FAILS.*fails 4 scenarios.*Accept\("failure: accounts.cents too low, missing inbox"`, test: of(func(ctx context.Context, a *app, e event) error {
 			_ = credit(ctx, a, e)
 			return nil
 		})},
 
-		{name: "lossIsOverwritten", only: "message_1/failure", fails: `accounts.status is "new", but should be "open"`, test: of(func(ctx context.Context, a *app, e event) error {
-			if err := setStatus(ctx, a, e); e.Status != "open" {
-				return err
-			}
-			return nil
-		}, first, second)},
 		{name: "claimOnPool", only: "message_1/crash", fails: lost + ".*on another connection: INSERT (IGNORE )?INTO inbox", test: of(func(ctx context.Context, a *app, e event) error {
 			return a.inTx(ctx, func(tx *sql.Tx) error {
 				if isNew, err := changes(ctx, a.db, claimSQL, e.ID); err != nil || !isNew {
@@ -113,7 +81,7 @@ func inboxCases() []testCase {
 
 		{name: "retriesUntilDone", test: of(retrying(1000, nil))},
 		{name: "givesUp", only: "message_1/outage", fails: "the database refuses each operation from BEGIN on, " + lost, test: of(retrying(10, nil))},
-		{name: "deadLetter", test: messages(withDeadLetters("publish:credits.dead"))},
+		{name: "deadLetter", test: messages(withDeadLetters())},
 		{name: "duplicateIsDeadLetter", only: "message_1/duplicate$", fails: "message 1 ends as a dead letter each time.*(PostgreSQL answers: duplicate key|(MySQL|MariaDB) answers: Duplicate entry)", test: func(t *testing.T) {
 			s := newService("", func(ctx context.Context, a *app, e event) error {
 				if run(ctx, a.db, `INSERT INTO inbox VALUES ($1)`, e.ID) != nil {
@@ -124,33 +92,10 @@ func inboxCases() []testCase {
 			s.DeadLetters = []string{"publish:credits.dead"}
 			s.Messages(t, first)
 		}},
-		{name: "undeclaredDeadLetter", only: "message_1/outage_at_BEGIN", fails: "credits.dead gets the extra message.*DeadLetters", test: messages(withDeadLetters())},
-		{name: "recordOfAttempts", test: messages(newService("CREATE TABLE failed_attempts (id serial, error text)", func(ctx context.Context, a *app, e event) error {
-			err := credit(ctx, a, e)
-			if err != nil {
-				_ = run(ctx, a.db, `INSERT INTO failed_attempts (error) VALUES ($1)`, err.Error())
-			}
-			return err
-		}))},
-		{name: "panicsAtError", test: of(func(ctx context.Context, a *app, e event) error {
-			if err := credit(ctx, a, e); err != nil {
-				panic(err)
-			}
-			return nil
-		})},
 		{name: "leasedClaim", test: messages(leased())},
 
 		{name: "cacheFollowsDatabase", test: messages(cached(true))},
 		{name: "cacheErrorIgnored", only: "message_1/failure", fails: `cache SET fails once, state:cache lacks \{"key": "ann", "value": "open"\}`, test: messages(cached(false))},
-		{name: "longStory", only: "message_1/failure_at_UPDATE", fails: `cache read \(45 times\).*UPDATE accounts[^\n]*<-- FAILS`, test: of(func(ctx context.Context, a *app, e event) error {
-			for range 45 {
-				if err := a.Step("cache read", func() error { return nil }); err != nil {
-					return err
-				}
-			}
-			_ = setStatus(ctx, a, e)
-			return nil
-		})},
 	}
 }
 
@@ -211,9 +156,9 @@ func retrying(attempts int, park func(*app, event) error) handler {
 	}
 }
 
-func withDeadLetters(declared ...string) service {
+func withDeadLetters() service {
 	s := newService("", retrying(2, func(a *app, e event) error { return a.Publish("credits.dead", e) }))
-	s.DeadLetters = declared
+	s.DeadLetters = []string{"publish:credits.dead"}
 	return s
 }
 

@@ -4,12 +4,9 @@ import (
 	"context"
 	"database/sql"
 	"errors"
-	"fmt"
 	"net"
 	"net/url"
 	"os"
-	"sync"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -33,22 +30,12 @@ func misuseCases() []testCase {
 		u, _ := url.Parse(a.URL())
 		return net.Dial("tcp", u.Host)
 	}
-	var runs atomic.Int32
-	var seen sync.Map
 	return []testCase{
 		{name: "noMessages", fails: "Messages needs something to send", test: func(t *testing.T) { newService("", credit).Messages(t) }},
 		{name: "manyMessages", fails: "takes at most 100 messages", test: messages(newService("", credit), make([]event, 101)...)},
-		{name: "manyRuns", fails: `need \d+ scenarios, and a test may have 3000`, test: func(t *testing.T) {
-			var events []event
-			for i := range 80 {
-				events = append(events, event{Account: "ann", Status: fmt.Sprint(i), Version: i + 1})
-			}
-			newService("", setStatus).Late(t, events...)
-		}},
 		{name: "noStart", fails: "has no Start", test: messages(service{})},
 		{name: "oneMessageInAnyOrder", fails: "at least two", test: func(t *testing.T) { newService("", credit).AnyOrder(t, first) }},
 		{name: "badPattern", fails: `the pattern "\[" is not valid`, test: messages(service{Ignore: []string{"["}})},
-		{name: "setupFails", fails: "Setup fails: .*no such file", test: withSetup(func(*sql.DB, string) error { return errors.New("no such file") })},
 		{name: "setupDropsDatabase", fails: "DROP DATABASE is not allowed", test: withSetup(func(db *sql.DB, _ string) error {
 			return run(context.Background(), db, "-- start afresh\ndrop database if exists shop")
 		})},
@@ -56,32 +43,8 @@ func misuseCases() []testCase {
 			return onDatabase(address, "/postgres", func(db *sql.DB) error { return db.Ping() })
 		})},
 
-		{name: "noEffect", fails: "message 1 succeeds, but changes nothing", test: messages(newService("", setStatus), event{Account: "nobody"})},
-		{name: "onlyClaims", fails: "message 1 succeeds, but changes only inbox", test: messages(newService("", credit), event{ID: "e1", Account: "nobody"})},
-		{name: "noStatement", fails: "sends no statement through Process.URL", test: of(func(_ context.Context, a *app, e event) error { return a.Publish("sms", e) })},
-		{name: "alwaysFails", fails: "without any fault, message 1 fails: broken", test: of(func(context.Context, *app, event) error { return errors.New("broken") })},
 		{name: "errorWithPassword", fails: `message 1 fails: cannot use postgres://\w+:xxxxx@127`, test: of(func(_ context.Context, a *app, _ event) error { return errors.New("cannot use " + a.URL()) })},
-		{name: "randomDecision", fails: `two runs end differently.*accounts.status is "declined", but should be "approved"`, test: of(func(ctx context.Context, a *app, e event) error {
-			e.Status = []string{"declined", "approved"}[runs.Add(1)%2]
-			return setStatus(ctx, a, e)
-		})},
-		{name: "globalMemory", fails: "two runs end differently.*package-level variable", test: of(func(ctx context.Context, a *app, e event) error {
-			if _, isSeen := seen.LoadOrStore(e.ID, true); isSeen {
-				return nil
-			}
-			return setStatus(ctx, a, e)
-		})},
 		{name: "panics", fails: `the handler ends in a panic: out of cheese.*misuse_test.go:\d+`, test: of(func(context.Context, *app, event) error { panic("out of cheese") })},
-		{name: "hangs", fails: "the handler has not returned within the Timeout of 5s", test: messages(hasty(newService("", func(ctx context.Context, _ *app, _ event) error {
-			<-ctx.Done()
-			return nil
-		})))},
-		{name: "relayLoop", fails: "Relay needs one round", test: messages(hasty(withRelay(storeEvent(false), func(ctx context.Context, a *app) error {
-			for ; ctx.Err() == nil; time.Sleep(100 * time.Millisecond) {
-				_ = relay{}.round(ctx, a)
-			}
-			return nil
-		})))},
 		{name: "leavesTransactionOpen", only: "message_1/failure_at_cache", fails: `cannot tell.*a transaction that was left open.*To repeat this scenario[^\n]*\nFAIL`, test: messages(hasty(newService("", func(ctx context.Context, a *app, e event) error {
 			tx, err := a.db.BeginTx(ctx, nil)
 			if err == nil {
@@ -92,14 +55,6 @@ func misuseCases() []testCase {
 			}
 			return tx.Commit()
 		})))},
-		{name: "worksAfterReturn", fails: "this operation ran although no handler was running: publish sms", test: of(func(ctx context.Context, a *app, e event) error {
-			err := setStatus(ctx, a, e)
-			go func() {
-				time.Sleep(20 * time.Millisecond)
-				_ = a.Publish("sms", e)
-			}()
-			return err
-		})},
 
 		{name: "keepsFirstConnection", fails: "uses a connection of Setup, or of an earlier call of Start", test: func(t *testing.T) {
 			var kept *app

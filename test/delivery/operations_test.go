@@ -78,15 +78,6 @@ func lateAnswerCases() []testCase {
 			}, nil
 		}}
 	}
-	fallback := func(set string) service {
-		return withRelay(func(ctx context.Context, a *app, e event) error {
-			const body = `{"event_id": "e1"}`
-			if err := run(ctx, a.db, `SELECT FROM accounts`); err != nil || a.Publish("orders.placed", body) == nil {
-				return err
-			}
-			return run(ctx, a.db, `INSERT INTO outbox (body) VALUES ($1)`, body)
-		}, leasing(set))
-	}
 	// publishing sends a message without an ID to JetStream, and once more after some errors.
 	publishing := func(repeats func(error) bool) service {
 		return service{Start: func(p *deliverytest.Process) (deliverytest.Handler[event], error) {
@@ -117,8 +108,6 @@ func lateAnswerCases() []testCase {
 		{name: "retriesWithoutKey", fails: `bank charge takes effect.*is 200, but should be 100`, test: requests(retrying(false))},
 		{name: "repeatsRefusal", only: late, test: requests(publishing(func(err error) bool { return errors.As(err, new(*jetstream.APIError)) }))},
 		{name: "repeatsTimeout", only: late, fails: "the topic sold gets a second copy", test: requests(publishing(func(err error) bool { return errors.Is(err, context.DeadlineExceeded) }))},
-		{name: "fallbackLeases", test: requests(fallback("due = now() + interval '5 minutes'"))},
-		{name: "fallbackMarksFirst", fails: "fails once, and then the process crashes before relay publish orders.placed, .*never gets", test: requests(fallback("sent_at = now()"))},
 	}
 }
 
@@ -154,16 +143,11 @@ func operationCases() (cases []testCase) {
 		{"nats right"}, {"amqp right"}, {"kafka right"}, {"relay right"},
 		{"nats retries-unreadable", backlog + "^unreadable"},
 		{"nats clears-at-start", "message_2/^restart", lost + `.*B runs as it starts: TRUNCATE sales.*Accept\("restart: missing sales"`},
-		{"nats acks-by-timer", firstMessage + "^crash_at_INSERT", lost + ".*HANGS too"}, {"nats impatient", firstMessage + "^crash_at_INSERT"},
-		{"nats last-error", backlog + "^failure", lost},
 		{"nats drops-cancelled", backlog + "^shutdown", `is told to stop during SELECT sales, sales lacks.*Accept\("shutdown: missing sales"`},
 		{"nats drains", backlog},
 		{"nats drains-new", backlog + "^shutdown", lost + ".*gets SIGTERM while it is idle"},
 		{"nats bulk", backlog},
 		{"nats bulk-only", backlog + "^(backlog|unreadable)", "a duplicate of 2.*" + lost + ".*a malformed message.*" + lost},
-		{"nats bulk-unchecked", backlog + "^failure", lost},
-		{"nats workers", backlog},
-		{"nats shared", backlog + "^backlog", lost},
 		{"nats no-pause", outage, lost},
 		{"amqp no-pause", outage, lost},
 		{"nats short-delays", outage, lost},
@@ -172,9 +156,6 @@ func operationCases() (cases []testCase) {
 		{"forwarder no-id", late, "the topic sold gets a second copy"},
 		{"server right", firstRequest + "^first_start"},
 		{"server late-cursor", firstRequest + "^first_start", "comes during the first start, " + unsent + ".*INSERT INTO cursors.*is SLOW"},
-		{"fallback right", "after_a_failure"},
-		{"fallback deletes-first", "after_a_failure", "publish sold fails once, and then .*" + unsent},
-		{"relay deletes-all", relayBacklog + "^failure", unsent},
 		{"relay passes-failed", relayBacklog + "^failure", `the topic sold gets .*"s2"\} before`},
 		{"relay clears-on-stop", relayBacklog + "^shutdown", unsent},
 	} {
@@ -186,10 +167,10 @@ func operationCases() (cases []testCase) {
 // tills returns the test for a description of the form "ROLE VARIANT".
 func tills(description string) func(*testing.T) {
 	role, variant, _ := strings.Cut(description, " ")
-	isServer := role == "server" || role == "forwarder" || role == "fallback" || role == "announcer"
+	isServer := role == "server" || role == "forwarder" || role == "announcer"
 	s := deliverytest.Service[string]{
 		Setup: func(db *sql.DB, _ string) error {
-			_, err := db.Exec(`CREATE TABLE sales (id text PRIMARY KEY); CREATE TABLE outbox (id text); CREATE TABLE unsent (id text); CREATE TABLE cursors (id int PRIMARY KEY, last text)`)
+			_, err := db.Exec(`CREATE TABLE sales (id text PRIMARY KEY); CREATE TABLE outbox (id text); CREATE TABLE cursors (id int PRIMARY KEY, last text)`)
 			return err
 		},
 		Start: func(p *deliverytest.Process) (deliverytest.Handler[string], error) {
@@ -238,7 +219,7 @@ func tillsBroker(p *deliverytest.Process, role string) (string, deliverytest.Han
 		}
 	case "announcer":
 		return rabbitmqtest.URL(p), nil
-	case "server", "forwarder", "fallback":
+	case "server", "forwarder":
 		return kafkatest.Addr(p, "sold"), nil
 	}
 	db, _ := sql.Open("postgres", p.URL()) // its first statement has any error

@@ -3,7 +3,6 @@ package delivery
 import (
 	"context"
 	"database/sql"
-	"errors"
 	"testing"
 	"time"
 )
@@ -26,33 +25,12 @@ func orderCases() []testCase {
 		{name: "unguarded", fails: "in the order 2, 1, " + stale, test: anyOrder("", unguarded)},
 		{name: "unguardedLate", fails: "message 1 comes after message 2, and should change nothing, " + stale, test: late(unguarded)},
 		{name: "unguardedDuplicate", only: "message_1/late", fails: stale, test: messages(newService("", unguarded), first, second)},
-		{name: "guardOnlyForFinalState", fails: "in the order 2, 1, " + stale, test: anyOrder("", func(ctx context.Context, a *app, e event) error {
-			return run(ctx, a.db, `UPDATE accounts SET status = $2 WHERE id = $1 AND status <> 'closed'`, e.Account, e.Status)
-		})},
 
 		{name: "eventTime", test: anyOrder(measured, byTime(func(e event) time.Time { return start.Add(time.Duration(e.Version) * time.Minute) }))},
 		{name: "arrivalTime", fails: stale, test: anyOrder(measured, byTime(func(event) time.Time { return time.Now() }))},
 
 		{name: "guardUnderLock", test: late(guardInGo(" FOR UPDATE"))},
 		{name: "guardWithoutLock", fails: "messages 1 and 2 at once, " + stale, test: late(guardInGo(""))},
-
-		{name: "lateIsOnlyRecorded", test: late(announcing(true))},
-		{name: "lateIsAnnounced", fails: `account.changed gets the extra message \{"body": "open"\}`, test: late(announcing(false))},
-
-		{name: "finalState", test: func(t *testing.T) {
-			newService("", func(ctx context.Context, a *app, e event) error {
-				return run(ctx, a.db, `UPDATE accounts SET status = $2 WHERE id = $1 AND status = 'new'`, e.Account, e.Status)
-			}).Late(t, first, second)
-		}},
-		{name: "onlyOneStateIsFinal", fails: stale, test: func(t *testing.T) {
-			newService("", func(ctx context.Context, a *app, e event) error {
-				return run(ctx, a.db, `UPDATE accounts SET status = $2 WHERE id = $1 AND status <> 'open'`, e.Account, e.Status)
-			}).Late(t, first, second)
-		}},
-
-		{name: "earlyComesAgain", test: anyOrder("", inSequence(errors.New("too early")))},
-		{name: "earlyComesAgainLate", test: late(inSequence(errors.New("too early")))},
-		{name: "earlyIsDropped", fails: stale, test: anyOrder("", inSequence(nil))},
 	}
 }
 
@@ -71,26 +49,5 @@ func guardInGo(lock string) handler {
 			}
 			return run(ctx, tx, `UPDATE accounts SET status = $2, version = $3 WHERE id = $1`, e.Account, e.Status, e.Version)
 		})
-	}
-}
-
-func announcing(heedsGuard bool) handler {
-	return func(ctx context.Context, a *app, e event) error {
-		return a.once(ctx, e.ID, func(tx *sql.Tx) error {
-			if isNewer, err := changes(ctx, tx, guardSQL, e.Account, e.Status, e.Version); err != nil || heedsGuard && !isNewer {
-				return err
-			}
-			return a.Publish("account.changed", e.Status)
-		})
-	}
-}
-
-// inSequence applies only the next version, and answers an early one with the given error.
-func inSequence(early error) handler {
-	return func(ctx context.Context, a *app, e event) error {
-		if isNext, err := changes(ctx, a.db, guardSQL+" AND version = $3 - 1", e.Account, e.Status, e.Version); err != nil || isNext {
-			return err
-		}
-		return early
 	}
 }

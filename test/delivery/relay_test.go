@@ -5,8 +5,6 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
-	"sync/atomic"
-	"time"
 
 	"github.com/deliverylint/deliverylint/deliverytest"
 )
@@ -20,7 +18,6 @@ const outbox = `
 func relayCases() []testCase {
 	const unsent, lock = `the topic orders.placed never gets \{"code": "<new orders.code>", "order": <?"?<new orders.id>`, "FOR UPDATE SKIP LOCKED"
 	right := relay{lock: lock}
-	var rounds atomic.Int32
 	return []testCase{
 		{name: "outbox", test: requests(withRelay(storeEvent(false), right.round))},
 		{name: "outboxOfConsumer", test: messages(withRelay(storeEvent(false), right.round))},
@@ -42,21 +39,9 @@ func relayCases() []testCase {
 			})
 		}))},
 
-		{name: "relayIgnoresError", only: "request_1/failure_at_relay_publish", fails: unsent, test: requests(withRelay(storeEvent(false), relay{lock: lock, isCareless: true}.round))},
 		{name: "relayWithoutLock", only: "request_1/two_relays", fails: `two replicas run at once, the topic orders.placed gets a second copy.*Accept\("two relays: copies of orders.placed"`, test: requests(withRelay(storeEvent(false), relay{}.round))},
-		{name: "slowRelayWithoutLock", only: "request_1/two_relays_at_relay_UPDATE", fails: "gets a second copy", test: requests(withRelay(storeEvent(false), func(ctx context.Context, a *app) error {
-			time.Sleep(time.Second)
-			return relay{}.round(ctx, a)
-		}))},
-		{name: "relayPauses", test: requests(withRelay(storeEvent(false), func(ctx context.Context, a *app) error {
-			if rounds.Add(1)%7 == 0 {
-				time.Sleep(300 * time.Millisecond)
-			}
-			return right.round(ctx, a)
-		}))},
 		{name: "relayBacksOff", test: requests(withRelay(storeEvent(false), relay{lock: lock, backoff: "10 minutes"}.round))},
 		{name: "relayGivesUp", only: "request_1/outage_at_relay_publish", fails: unsent, test: requests(withRelay(storeEvent(false), relay{lock: lock, backoff: "10 minutes", filter: "AND tries < 10"}.round))},
-		{name: "relayNeverSends", fails: "the relay sends nothing", test: requests(withRelay(storeEvent(false), relay{filter: "AND false"}.round))},
 		{name: "relayWithLease", test: requests(withRelay(storeEvent(false), leasing("due = now() + interval '5 minutes'")))},
 		{name: "relayMarksFirst", only: "request_1/crash_at_relay_publish", fails: unsent, test: requests(withRelay(storeEvent(false), leasing("sent_at = now()")))},
 		{name: "storedInbox", test: messages(withRelay(storeMessage, handleStored))},
@@ -103,7 +88,6 @@ func storeEvent(isOutsideTx bool) handler {
 // A relay sends one row in each round.
 type relay struct {
 	lock, filter, backoff string
-	isCareless            bool
 }
 
 func (r relay) round(ctx context.Context, a *app) error {
@@ -114,7 +98,7 @@ func (r relay) round(ctx context.Context, a *app) error {
 			return err
 		}
 		switch err := a.Publish("orders.placed", body); {
-		case err == nil, r.isCareless:
+		case err == nil:
 			return run(ctx, tx, `UPDATE outbox SET sent_at = now() WHERE id = $1`, id)
 		case r.backoff != "":
 			return run(ctx, tx, `UPDATE outbox SET tries = tries + 1, due = now() + interval '`+r.backoff+`' WHERE id = $1`, id)

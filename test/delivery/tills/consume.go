@@ -62,60 +62,16 @@ func consumeUntilDrain(conn *nats.Conn) {
 }
 
 func handleBatch(batch []jetstream.Msg) {
-	var err error
-	switch variant {
-	case "last-error":
-		for _, m := range batch {
-			err = store(m.Data())
-		}
-	case "impatient", "acks-by-timer":
-		for _, m := range batch {
-			if variant == "impatient" {
-				err := storeImpatiently(m.Data())
-				time.Sleep(2 * time.Second)
+	if variant == "bulk" || variant == "bulk-only" {
+		if err := storeAll(batch); err == nil || variant == "bulk-only" {
+			for _, m := range batch {
 				answer(m, err)
-			} else {
-				time.AfterFunc(2*time.Second, func() { m.Ack() })
-				storeImpatiently(m.Data())
 			}
+			return
 		}
-		return
-	case "bulk-unchecked":
-		if len(batch) == 1 {
-			err = store(batch[0].Data())
-		} else {
-			storeAll(batch)
-		}
-	case "bulk", "bulk-only":
-		if err = storeAll(batch); err == nil || variant == "bulk-only" {
-			break
-		}
-		fallthrough
-	default:
-		for _, m := range batch {
-			if variant == "workers" || variant == "shared" {
-				go func() { answer(m, store(m.Data())) }()
-				time.Sleep(100 * time.Millisecond)
-			} else {
-				answer(m, store(m.Data()))
-			}
-		}
-		return
 	}
 	for _, m := range batch {
-		answer(m, err)
-	}
-}
-
-// storeImpatiently tries again on another connection if there is no answer within a second.
-func storeImpatiently(body []byte) error {
-	for done := make(chan error, 100); ; {
-		go func() { done <- store(body) }()
-		select {
-		case err := <-done:
-			return err
-		case <-time.After(time.Second):
-		}
+		answer(m, store(m.Data()))
 	}
 }
 

@@ -3,7 +3,7 @@
 //
 // Usage:
 //
-//	tills nats|amqp|kafka|relay|server|forwarder|fallback|announcer VARIANT ADDRESS DATABASE
+//	tills nats|amqp|kafka|relay|server|forwarder|announcer VARIANT ADDRESS DATABASE
 package main
 
 import (
@@ -30,20 +30,14 @@ func main() {
 	if variant == "clears-at-start" {
 		must(db.Exec(`TRUNCATE sales`))
 	}
-	map[string]func(){"nats": consumeNATS, "amqp": consumeAMQP, "kafka": consumeKafka, "relay": relay, "server": serve, "forwarder": forward, "fallback": fallBack, "announcer": announce}[role]()
+	map[string]func(){"nats": consumeNATS, "amqp": consumeAMQP, "kafka": consumeKafka, "relay": relay, "server": serve, "forwarder": forward, "announcer": announce}[role]()
 }
 
 type sale struct{ ID string }
 
-// shared is where the flaw with that name decodes each message.
-var shared sale
-
 // store drops what it cannot read.
 func store(body []byte) error {
 	s := new(sale)
-	if variant == "shared" {
-		s = &shared
-	}
 	if err := json.Unmarshal(body, s); err != nil && variant == "retries-unreadable" {
 		return err
 	} else if err != nil {

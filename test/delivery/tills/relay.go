@@ -54,8 +54,6 @@ func round(client *kgo.Client) error {
 	}
 	if sent == nil {
 		return rows.Err()
-	} else if variant == "deletes-all" {
-		sent = all
 	}
 	if _, err := tx.Exec(`DELETE FROM outbox WHERE id = ANY($1)`, pq.Array(sent)); err != nil {
 		return err
@@ -105,32 +103,6 @@ func forward() {
 		}
 		if client.ProduceSync(r.Context(), record).FirstErr() != nil {
 			w.WriteHeader(http.StatusInternalServerError)
-		}
-	})))
-}
-
-// fallBack publishes the body of each request, and leaves it to a loop if that fails.
-func fallBack() {
-	client := must(kgo.NewClient(kgo.SeedBrokers(address), kgo.DefaultProduceTopic("sold"), kgo.ProducerLinger(0)))
-	send := func(body string) error {
-		return client.ProduceSync(context.Background(), kgo.StringRecord(body)).FirstErr()
-	}
-	go func() {
-		for range time.Tick(300 * time.Millisecond) {
-			var body string
-			switch {
-			case db.QueryRow(`SELECT id FROM unsent`).Scan(&body) != nil:
-			case variant == "deletes-first":
-				db.Exec(`DELETE FROM unsent WHERE id = $1`, body)
-				send(body)
-			case send(body) == nil:
-				db.Exec(`DELETE FROM unsent WHERE id = $1`, body)
-			}
-		}
-	}()
-	log.Fatal(http.ListenAndServe(os.Getenv("LISTEN"), http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if body := string(must(io.ReadAll(r.Body))); send(body) != nil {
-			must(db.Exec(`INSERT INTO unsent VALUES ($1)`, body))
 		}
 	})))
 }
