@@ -5,6 +5,8 @@ import (
 	"path/filepath"
 
 	"github.com/rogpeppe/go-internal/testscript"
+
+	"github.com/deliverylint/deliverylint/test/fixtures"
 )
 
 // libraries makes the current directory the module example.org/testdata, which requires the
@@ -31,9 +33,9 @@ func wired(ts *testscript.TestScript, _ bool, args []string) {
 	}
 	fixture := filepath.Join("..", "..", "test", "compat", "testdata", "v17", "wired")
 	for _, pkg := range []string{"outbox", "dbtx"} {
-		ts.Check(os.CopyFS(ts.MkAbs(pkg), os.DirFS(filepath.Join(fixture, pkg))))
+		ts.Check(fixtures.Copy(ts.MkAbs(pkg), filepath.Join(fixture, pkg)))
 	}
-	schema, err := os.ReadFile(filepath.Join(fixture, "migrations", "0002_create_outbox.up.sql"))
+	schema, err := fixtures.ReadFile(filepath.Join(fixture, "migrations", "0002_create_outbox.up.sql"))
 	ts.Check(err)
 	ts.Check(os.WriteFile(ts.MkAbs("outbox/outbox.up.sql"), schema, 0o666))
 	delete(filesOf, args[0])

@@ -15,6 +15,8 @@ import (
 
 	"github.com/goccy/go-yaml"
 	"github.com/rogpeppe/go-internal/testscript"
+
+	"github.com/deliverylint/deliverylint/test/fixtures"
 )
 
 const (
@@ -41,7 +43,7 @@ func TestCommand(t *testing.T) {
 	files := t.TempDir()
 	for release := 1; release <= latest; release++ {
 		dir := "testdata/v" + strconv.Itoa(release)
-		files = overlay(t, files, dir)
+		files = overlay(t, files, copyDir(t, dir))
 		t.Run(filepath.Base(dir), func(t *testing.T) { runScripts(t, dir, files, vars) })
 	}
 	t.Run("answers", func(t *testing.T) { runScripts(t, "testdata/answers", "testdata/answers", vars) })
@@ -51,7 +53,7 @@ func TestCommand(t *testing.T) {
 func copyDir(t *testing.T, dir string) string {
 	t.Helper()
 	copied := t.TempDir()
-	if err := os.CopyFS(copied, os.DirFS(dir)); err != nil {
+	if err := fixtures.Copy(copied, dir); err != nil {
 		t.Fatal(err)
 	}
 	return copied
@@ -224,7 +226,7 @@ func goCommand(t *testing.T, args ...string) string {
 func copyService(t *testing.T, dir string) string {
 	t.Helper()
 	dir = filepath.Join(t.TempDir(), dir)
-	if err := os.CopyFS(dir, os.DirFS(service)); err != nil {
+	if err := fixtures.Copy(dir, service); err != nil {
 		t.Fatal(err)
 	}
 	return dir

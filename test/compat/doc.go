@@ -6,6 +6,11 @@
 // its scripts run in all folders up to N, laid over one another. A folder with a
 // go.mod replaces the earlier one of its name.
 //
+// To add a release, store its files in a new folder, raise the constant latest, and
+// add a row to the table below. Then run go test ./test/fixtures -update in the root of
+// the repository. That replaces each file that still repeats an earlier file by a
+// pointer named FILE.same, which the tests follow.
+//
 // # Stored data
 //
 // These fixtures stay for good. A new format or encoding gets a new fixture.

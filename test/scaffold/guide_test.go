@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/deliverylint/deliverylint/test/fixtures"
 	"github.com/deliverylint/deliverylint/test/servers"
 )
 
@@ -136,9 +137,9 @@ func (sh *shell) expectFailure(line, want string) {
 
 // passesEarlierTests replaces the tests and their recorded files by those in dir, which the last release's manual has led to.
 func (sh *shell) passesEarlierTests(dir string) {
-	dir, err := filepath.Abs(dir)
-	must(sh.t, err)
-	run(sh.t, sh.dir, nil, "cp", "-R", dir+"/.", ".")
+	earlier := sh.t.TempDir()
+	must(sh.t, fixtures.Copy(earlier, dir))
+	run(sh.t, sh.dir, nil, "cp", "-R", earlier+"/.", ".")
 	sh.expect("go test", "PASS\n...", 0)
 }
 

@@ -17,6 +17,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	generator "github.com/deliverylint/deliverylint/internal/fix/scaffold"
+	"github.com/deliverylint/deliverylint/test/fixtures"
 	"github.com/deliverylint/deliverylint/test/servers"
 )
 
@@ -135,7 +136,7 @@ const importDriver = "\nimport _ \"github.com/jackc/pgx/v5/stdlib\"\n"
 // copyFixture returns a copy of a fixture with this module's requirements.
 func copyFixture(t *testing.T, fixture string) string {
 	dir, pinned := t.TempDir(), module(t)
-	must(t, os.CopyFS(dir, os.DirFS(fixture)))
+	must(t, fixtures.Copy(dir, fixture))
 	run(t, pinned, nil, "go", "mod", "edit", "-module=example.org/wired")
 	run(t, pinned, nil, "cp", "go.mod", "go.sum", dir)
 	return dir

@@ -20,6 +20,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 	"github.com/twmb/franz-go/pkg/kfake"
 
+	"github.com/deliverylint/deliverylint/test/fixtures"
 	"github.com/deliverylint/deliverylint/test/servers"
 )
 
@@ -81,9 +82,10 @@ func install(t *testing.T, dir, name string, replacements ...string) {
 	write(t, filepath.Join(dir, filepath.Base(name)), strings.NewReplacer(replacements...).Replace(text))
 }
 
+// read returns the text of a file, which may be the fixture of a release.
 func read(t *testing.T, name string) string {
 	t.Helper()
-	data, err := os.ReadFile(name)
+	data, err := fixtures.ReadFile(name)
 	must(t, err)
 	return string(data)
 }

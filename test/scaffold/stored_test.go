@@ -13,15 +13,14 @@ import (
 // fix. It must store the recorded rows, and send those of each release as the unfixed service would.
 func TestStoredCalls(t *testing.T) {
 	t.Parallel()
-	const fixtures = "../compat/testdata/"
 	socket := redis(t)
 	if socket == "" {
 		t.Skip("Redis is not installed")
 	}
-	dir := copyFixture(t, fixtures+"calls/service")
+	dir := copyFixture(t, compatData+"calls/service")
 	write(t, filepath.Join(dir, "driver.go"), "package main\n"+importDriver)
 	// The migration of the earlier fix has been applied, so it stays.
-	write(t, filepath.Join(dir, "migrations", "0002_create_outbox.up.sql"), read(t, fixtures+"v9/called/outbox/outbox.up.sql"))
+	write(t, filepath.Join(dir, "migrations", "0002_create_outbox.up.sql"), read(t, compatData+"v9/called/outbox/outbox.up.sql"))
 	run(t, dir, nil, build(t), "-fix", "-unsafe-fixes", "./...")
 	run(t, dir, nil, "go", "build", "-o", "service", ".")
 	db, dsn := shopDatabase(t, "postgres", servers.Postgres(t))
@@ -32,7 +31,7 @@ func TestStoredCalls(t *testing.T) {
 		must(t, err)
 	}
 	load := func(rows string) {
-		execute("DELETE FROM outbox;" + read(t, fixtures+rows) + "UPDATE outbox SET created_at = '2000-01-01', retry_at = NULL")
+		execute("DELETE FROM outbox;" + read(t, compatData+rows) + "UPDATE outbox SET created_at = '2000-01-01', retry_at = NULL")
 	}
 	expectAllSent := func(release string, args ...string) {
 		t.Helper()
@@ -49,7 +48,7 @@ func TestStoredCalls(t *testing.T) {
 				others += line
 			}
 		}
-		if others+keyed != read(t, fixtures+"calls/messages.txt") {
+		if others+keyed != read(t, compatData+"calls/messages.txt") {
 			t.Errorf("the rows of %s were sent as:\n%s", release, others+keyed)
 		}
 	}

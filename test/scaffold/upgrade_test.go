@@ -1,13 +1,13 @@
 package scaffold_test
 
 import (
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/go-sql-driver/mysql"
 
+	"github.com/deliverylint/deliverylint/test/fixtures"
 	"github.com/deliverylint/deliverylint/test/servers"
 )
 
@@ -97,7 +97,7 @@ type upgrade struct {
 
 func newUpgrade(t *testing.T, version, db, driver, dsn string, replacements ...string) *upgrade {
 	dir := module(t)
-	must(t, os.CopyFS(dir, os.DirFS(filepath.Join("testdata", version, db))))
+	must(t, fixtures.Copy(dir, filepath.Join("testdata", version, db)))
 	install(t, dir, "v1user.go", replacements...)
 	run(t, dir, nil, "go", "build", "-o", "old")
 	return &upgrade{t, dir, db, driver, dsn}

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/deliverylint/deliverylint/test/fixtures"
 	"github.com/deliverylint/deliverylint/test/servers"
 )
 
@@ -24,7 +25,7 @@ const (
 // copyWiredOutbox gives the module in dir a wired outbox for JetStream, and its schema.
 func copyWiredOutbox(t *testing.T, dir string) {
 	for _, name := range []string{"outbox", "dbtx"} {
-		must(t, os.CopyFS(filepath.Join(dir, name), os.DirFS(filepath.Join(wiredService, name))))
+		must(t, fixtures.Copy(filepath.Join(dir, name), filepath.Join(wiredService, name)))
 	}
 	for _, name := range []string{"client_kafkago.go", "kafka_failure.go", "client_buspublish.go", "methods.go"} {
 		must(t, os.Remove(filepath.Join(dir, "outbox", name)))
@@ -101,10 +102,12 @@ func TestLeavingWiredOutbox(t *testing.T) {
 // loadWiredRows returns a database with the table and the rows that a release has stored. All of them are due.
 func loadWiredRows(t *testing.T, postgres, fixture string) (*sql.DB, string) {
 	db, dsn := shopDatabase(t, "postgres", postgres)
-	migrations, err := filepath.Glob(compatData + fixture + "/migrations/*.up.sql")
+	dir := t.TempDir()
+	must(t, fixtures.Copy(dir, compatData+fixture))
+	migrations, err := filepath.Glob(dir + "/migrations/*.up.sql")
 	must(t, err)
 	script := "DROP TABLE orders;"
-	for _, name := range append(migrations, compatData+fixture+"/rows.sql") {
+	for _, name := range append(migrations, dir+"/rows.sql") {
 		script += read(t, name)
 	}
 	execute(t, db, script+"UPDATE outbox SET published_at = NULL; UPDATE outbox SET retry_at = '2000-01-01' WHERE retry_at IS NOT NULL")
