@@ -15,8 +15,13 @@ concurrency:
 
 jobs:
   test:
+    strategy:
+      fail-fast: false
+      matrix:
+        # .ci/suites says which suites each job runs.
+        job: [analysis, command, fixes, library]
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: 60
     # .ci/services installs the servers only as root on Debian.
     container:
       image: golang:1.26-bookworm
@@ -38,9 +43,9 @@ jobs:
           path: |
             ~/.cache
             /go/pkg/mod
-          key: ci-${{ github.run_id }}-${{ github.run_attempt }}
-          restore-keys: ci-
-      - run: .ci/run
+          key: ci-${{ matrix.job }}-${{ github.run_id }}-${{ github.run_attempt }}
+          restore-keys: ci-${{ matrix.job }}-
+      - run: .ci/run -job ${{ matrix.job }}
       - name: Save the caches, also after a failure
         if: ${{ !cancelled() }}
         uses: actions/cache/save@v5

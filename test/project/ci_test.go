@@ -1,6 +1,7 @@
 package project
 
 import (
+	"errors"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -9,6 +10,8 @@ import (
 	"strings"
 	"testing"
 	"testing/fstest"
+
+	"github.com/goccy/go-yaml"
 )
 
 // fakeSuites note their names in the file $RAN. The suite rules fails if its input says so.
@@ -17,8 +20,10 @@ note() { echo "$1" >>"$RAN"; }
 rules() { note rules; ! grep -q broken rules/a.go; }
 manual() { note manual; if [ -n "${EDIT:-}" ]; then echo more >>a.md; fi; }
 suite setup setup '' note setup
+job code
 suite rules foreground rules rules
 suite always foreground '' note always
+job texts
 suite manual background '*.md' manual
 `
 
@@ -121,6 +126,50 @@ func TestCISkipsWhatHasPassed(t *testing.T) {
 	t.Log("an input that matches nothing is an error")
 	c.shell("git rm -qrf rules")
 	c.expect(2, "")
+}
+
+func TestCIRunsOneJob(t *testing.T) {
+	c := newCIClone(t, t.TempDir())
+	c.expect(0, "always rules setup", "-job", "code")
+	c.expect(0, "always setup", "-job", "code")
+	c.expect(0, "always rules setup", "-job", "code", "-all")
+	c.expect(0, "manual setup", "-job", "texts")
+	c.expect(2, "", "-job", "absent")
+	c.expect(2, "", "-job")
+
+	t.Log("a suite outside any job is an error")
+	c.shell("sed -i '/^job code/d' .ci/suites")
+	c.expect(2, "")
+}
+
+// TestWorkflowRunsEachJob checks that the hosted workflow has the jobs of .ci/suites. Each suite is
+// in one of those jobs, since .ci/run refuses a suite that is in none.
+func TestWorkflowRunsEachJob(t *testing.T) {
+	suites, errSuites := os.ReadFile(".ci/suites")
+	text, errWorkflow := os.ReadFile(".github/workflows/ci.yml")
+	var workflow struct {
+		Jobs map[string]struct {
+			Strategy struct{ Matrix struct{ Job []string } }
+			Steps    []struct{ Run string }
+		}
+	}
+	if err := errors.Join(errSuites, errWorkflow, yaml.Unmarshal(text, &workflow)); err != nil {
+		t.Fatal(err)
+	}
+	var want []string
+	for line := range strings.Lines(string(suites)) {
+		if words := strings.Fields(line); len(words) > 1 && words[0] == "job" {
+			want = append(want, words[1])
+		}
+	}
+	test := workflow.Jobs["test"]
+	if got := test.Strategy.Matrix.Job; !slices.Equal(got, want) {
+		t.Errorf("the workflow has the jobs %q, but .ci/suites has %q", got, want)
+	}
+	const command = ".ci/run -job ${{ matrix.job }}"
+	if !slices.Contains(test.Steps, struct{ Run string }{command}) {
+		t.Errorf("no step of the workflow runs %s", command)
+	}
 }
 
 // TestEachModuleHasASuite checks that .ci/suites tests and lints each side module.
