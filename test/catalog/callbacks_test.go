@@ -21,7 +21,7 @@ var helperLibraries = strings.Fields(`std golang.org/x/sync/... golang.org/x/tim
 
 // TestCallbacks compares callbacks.yaml with the exported API of these packages, in both directions.
 func TestCallbacks(t *testing.T) {
-	pkgs, _ := loadTypes(".", helperLibraries) // some packages of std have only tests
+	pkgs, _ := loadTypes(librariesDir, helperLibraries) // some packages of std have only tests
 	for _, path := range helperLibraries[1:] {
 		if pkgs[path] == nil && !strings.HasSuffix(path, "...") {
 			t.Errorf("%s was not loaded", path)

@@ -44,7 +44,7 @@ func TestLibraries(t *testing.T) {
 			paths = append(paths, path)
 		}
 	}
-	s.pkgs, err = loadTypes(".", paths)
+	s.pkgs, err = loadTypes(librariesDir, paths)
 	if err != nil {
 		t.Error(err)
 	}

@@ -9,5 +9,5 @@ import (
 // TestHandlers: what the libraries are given to call, and the loops over what they
 // return, are handlers; the comments of the files say with which broker and ack.
 func TestHandlers(t *testing.T) {
-	analysistest.Handlers(t, ".", "./testdata/handlers/...")
+	analysistest.Handlers(t, librariesDir, "./testdata/handlers/...")
 }

@@ -14,7 +14,7 @@ import (
 )
 
 // TestModes checks the verdicts on programs that use the options of real libraries.
-func TestModes(t *testing.T) { checkVerdicts(t, ".", "./testdata/modes") }
+func TestModes(t *testing.T) { checkVerdicts(t, librariesDir, "./testdata/modes") }
 
 // TestOlderReleases does the same for the modules that require an older release of a library.
 func TestOlderReleases(t *testing.T) {

@@ -15,7 +15,10 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 )
 
-var newest = flag.Bool("newest", false, "load the newest version of each library, instead of the one in go.mod")
+// librariesDir is the folder of the module that requires each library of the catalog.
+const librariesDir = "libraries"
+
+var newest = flag.Bool("newest", false, "load the newest version of each library, instead of the one in libraries/go.mod")
 
 func TestMain(m *testing.M) {
 	flag.Parse()
@@ -32,11 +35,11 @@ func TestMain(m *testing.M) {
 	m.Run()
 }
 
-// useNewest makes the go command use a copy of go.mod in dir, which requires the newest version
+// useNewest makes the go command use a copy of libraries/go.mod in dir, which requires the newest version
 // of each library. A new major version is another module, which the catalog must list first.
 func useNewest(dir string) error {
 	for _, name := range []string{"go.mod", "go.sum"} {
-		text, err := os.ReadFile(name)
+		text, err := os.ReadFile(filepath.Join(librariesDir, name))
 		if err != nil {
 			return err
 		}
@@ -97,6 +100,7 @@ func requireNewest(modules []string) error {
 func goWords(command, args []string) ([]string, error) {
 	var stderr strings.Builder
 	cmd := exec.Command("go", slices.Concat(command, args)...)
+	cmd.Dir = librariesDir
 	cmd.Stderr = &stderr
 	out, err := cmd.Output()
 	if err != nil {

@@ -179,13 +179,13 @@ func compose(template, imports string, receive, route idiom) string {
 	return strings.NewReplacer("IMPORTS", used, "STATEMENTS", statements, "DECLARATIONS", declarations).Replace(template)
 }
 
-// newModule returns the directory of an empty module that requires the libraries of this one.
+// newModule returns the directory of an empty module that requires the libraries of the catalog.
 func newModule(t *testing.T) string {
 	dir := t.TempDir()
-	ownLines := regexp.MustCompile(`(?m)^.*github.com/deliverylint/.*$`)
-	requirements := ownLines.ReplaceAllString(readFile(t, "go.mod"), "")
+	moduleLine := regexp.MustCompile(`(?m)^module .*$`)
+	requirements := moduleLine.ReplaceAllString(readFile(t, librariesDir+"/go.mod"), "")
 	writeFile(t, filepath.Join(dir, "go.mod"), "module example.com/m\n"+requirements)
-	writeFile(t, filepath.Join(dir, "go.sum"), readFile(t, "go.sum"))
+	writeFile(t, filepath.Join(dir, "go.sum"), readFile(t, librariesDir+"/go.sum"))
 	return dir
 }
 

@@ -74,7 +74,7 @@ func checkSource(t *testing.T, text string) *types.Package {
 	if err != nil {
 		t.Fatal(err)
 	}
-	std, err := loadTypes(".", []string{"context"})
+	std, err := loadTypes(librariesDir, []string{"context"})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -120,8 +120,8 @@ func writeModule(t *testing.T, dir string) (idioms []idiom) {
 // writeRequirements gives the module in dir the dependencies of this one.
 func writeRequirements(t *testing.T, dir string) {
 	ownLine := regexp.MustCompile(`(?m)^.*deliverylint/deliverylint.*$`)
-	write(t, filepath.Join(dir, "go.mod"), "module "+module+"\n"+ownLine.ReplaceAllString(read(t, "../go.mod"), ""))
-	write(t, filepath.Join(dir, "go.sum"), read(t, "../go.sum"))
+	write(t, filepath.Join(dir, "go.mod"), "module "+module+"\n"+ownLine.ReplaceAllString(read(t, "../libraries/go.mod"), ""))
+	write(t, filepath.Join(dir, "go.sum"), read(t, "../libraries/go.sum"))
 }
 
 // writePackage writes the nth program, and returns its directory. The name of that means nothing, so
