@@ -4,7 +4,9 @@ package sweep
 import (
 	"cmp"
 	"flag"
+	"io/fs"
 	"os"
+	"path"
 	"path/filepath"
 	"testing"
 
@@ -12,6 +14,10 @@ import (
 )
 
 var full = flag.Bool("full", false, "also run -plan, -fix and handlers on the rules' cases, which takes minutes")
+
+// casesDir is the module with the rules' cases. Without -full or DELIVERYLINT_LONG_TESTS, only a
+// sample of the cases is swept.
+const casesDir = "analysistest/testdata"
 
 // TestNoCommandCrashes fails for an internal error, and for a finding without a position. It leaves
 // out the fixtures of test/compat, which are many copies of a few small services.
@@ -42,8 +48,11 @@ func TestNoCommandCrashes(t *testing.T) {
 		}
 	}
 	// The rules' cases hold over a thousand findings. The tests of the rules apply their fixes and list their handlers.
-	cases := build.Module{Checkout: "analysistest/testdata"}
-	t.Run(cases.Checkout, func(t *testing.T) {
+	t.Run(casesDir, func(t *testing.T) {
+		cases := build.Module{Checkout: casesDir}
+		if !*full && os.Getenv("DELIVERYLINT_LONG_TESTS") == "" {
+			cases.Checkout = sampleOfCases(t)
+		}
 		sweep := b.SweepBriefly
 		if *full {
 			sweep = func(m build.Module) ([]build.SweptRun, error) { return b.Sweep(m) }
@@ -51,6 +60,31 @@ func TestNoCommandCrashes(t *testing.T) {
 		runs, err := sweep(cases)
 		checkRuns(t, runs, err)
 	})
+}
+
+// sampleOfCases returns a copy of the rules' cases that keeps, for each rule, the files in the rule's
+// own folder and every fourth subfolder. No subfolder imports another.
+func sampleOfCases(t *testing.T) string {
+	sample := t.TempDir()
+	if err := os.CopyFS(sample, os.DirFS(casesDir)); err != nil {
+		t.Fatal(err)
+	}
+	files := os.DirFS(sample)
+	names, _ := fs.Glob(files, "*/*") // the pattern is valid
+	subfolders := map[string]int{}    // how many subfolders of each rule have been visited
+	for _, name := range names {
+		if info, err := fs.Stat(files, name); err != nil || !info.IsDir() {
+			continue
+		}
+		rule := path.Dir(name)
+		if subfolders[rule]%4 != 0 {
+			if err := os.RemoveAll(filepath.Join(sample, name)); err != nil {
+				t.Fatal(err)
+			}
+		}
+		subfolders[rule]++
+	}
+	return sample
 }
 
 func checkRuns(t *testing.T, runs []build.SweptRun, err error) {
