@@ -85,13 +85,23 @@ CONCURRENT := . ./test/compare ./internal/base/atomicfile ./internal/base/cache 
 # and TestCompareUsesCache start the same goroutines.
 NOT_RACED := ^TestWholeSketches$$|^TestCompare$$|^TestChanges$$|^TestRepairs$$|^TestRegionCalleesAreBounded$$|^TestCacheChangesNoReport$$
 
+ifndef DELIVERYLINT_LONG_TESTS
+# Only make test-all pastes the accept lines for all of the rules' cases, which analyzes them four times.
+# Its other two modules remain. They have each kind of line but periodic, which statements.txtar tests.
+LONG_ONLY := |^TestSlowPastedLines$$/^testdata$$
+
+# Only make test-all runs these again with the race detector. They start the same goroutines as
+# TestRunConcurrently, TestPromisesAreChecked, TestCompareUsesCache and TestCacheAfterEditsDuringListing.
+NOT_RACED := $(NOT_RACED)|^Test(RunPatch|Decisions|Remedies|Coverage|RequiredLine|CompareSeeksNoFixForOldFinding|CacheAfterRandomEdits)$$
+endif
+
 # The quick suite needs only Go.
 test:
-	$(GO) test -vet=off -timeout 60m -short -skip '$(MANUAL)' $(ARGS) $(QUICK)
+	$(GO) test -vet=off -timeout 60m -short -skip '$(MANUAL)$(LONG_ONLY)' $(ARGS) $(QUICK)
 	$(GO) -C deliverytest test -vet=off $(ARGS) $(PURE)
 	@echo "make test-all also runs the other tests: those of the front end, the command and its fixes, and those with servers."
 
-# Without the variable, test/delivery and test/proof make only a sample of their runs.
+# Without the variable, several suites make only a sample of their runs; see CONTRIBUTING.md.
 test-all:
 	DELIVERYLINT_LONG_TESTS=1 .ci/run -all
 
