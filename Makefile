@@ -21,10 +21,12 @@ export DELIVERYLINT_CACHE := $(CURDIR)/bin/cache
 # inlining, and on one thread each, they compile in two thirds of the CPU time.
 FAST_COMPILE := -dwarf=false -l -c=1
 
-# The code in which tests spend their time: the linter with its main requirements, staticcheck and SQLite.
+# The code in which tests spend their time: the linter with its requirements, staticcheck and SQLite.
+# .ci/release has the same flags, so its test reuses the compiled linter unless a requirement is missing here.
 # Keep the list short: the go command matches each pattern against each package, in every run of the linter.
 LINTER := github.com/deliverylint/deliverylint/...
-HOT := std $(LINTER) golang.org/x/tools/... github.com/goccy/... honnef.co/... modernc.org/...
+HOT := std $(LINTER) golang.org/x/... github.com/goccy/... github.com/DataDog/... github.com/rogpeppe/... \
+	honnef.co/... modernc.org/...
 
 export GOFLAGS
 ifeq ($(CI_FLAGS)$(filter-out all build demo test,$(MAKECMDGOALS)),)
