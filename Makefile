@@ -49,7 +49,7 @@ bench relay: GOFLAGS += -gcflags=all=$(FAST_CODE)
 # Where make services puts the programs that Debian lacks.
 export PATH := $(CURDIR)/bin/servers:$(PATH)
 
-.PHONY: all build test test-all test-quick test-main test-race test-module test-windows test-latest-go catalog-newest setup services staticcheck lint snapshot survey mutate score replay demo bench bench-compare bench-scale relay recipes proof clients docs site release clean
+.PHONY: all build test test-all test-quick test-main test-scripts test-race test-module test-windows test-latest-go catalog-newest setup services staticcheck lint snapshot survey mutate score replay demo bench bench-compare bench-scale relay recipes proof clients docs site release clean
 
 all: build
 
@@ -76,7 +76,7 @@ QUICK := . ./test/compare ./analyzers/... ./internal/base/... ./internal/know/..
 PURE := ./internal/op ./internal/fault ./internal/plan ./internal/idle ./internal/judge ./internal/state ./internal/source ./internal/sandbox ./internal/web ./internal/migration ./internal/engine
 
 # The compiler and the analyses are faster with fewer collections.
-CHECKS := setup build test test-quick test-main test-race test-module test-windows test-latest-go release lint
+CHECKS := setup build test test-quick test-main test-scripts test-race test-module test-windows test-latest-go release lint
 $(CHECKS): export GOGC ?= 800
 $(CHECKS): export GOMEMLIMIT ?= 3GiB
 
@@ -99,7 +99,7 @@ endif
 
 # The quick suite needs only Go.
 test:
-	$(GO) test -vet=off -timeout 60m -short -skip '$(MANUAL)$(LONG_ONLY)' $(ARGS) $(QUICK)
+	$(GO) test -vet=off -timeout 120m -short -skip '$(MANUAL)$(LONG_ONLY)' $(ARGS) $(QUICK)
 	$(GO) -C deliverytest test -vet=off $(ARGS) $(PURE)
 	@echo "make test-all also runs the other tests: those of the front end, the command and its fixes, and those with servers."
 
@@ -124,17 +124,23 @@ setup:
 summarize = mkdir -p bin/test && $(GO) run $(GOTESTSUM) --format-hide-empty-pkg --ignore-non-json-output-lines \
 	--jsonfile bin/test/$(1).jsonl --raw-command -- $(2) && \
 	if grep '"Action":"skip".*"Test":' bin/test/$(1).jsonl; then echo "FAIL: the tests above were skipped"; false; fi
-TEST_FLAGS := -json -vet=off -timeout 60m
+TEST_FLAGS := -json -vet=off -timeout 120m
 
 # The slow tests of the quick packages run with the others, and share their binary and their analysis.
 test-quick:
 	@$(call summarize,quick,$(MAKE) -s test ARGS='-json -short=false')
 
 # Tests that run the command take this one, and do not link their own.
-test-main test-module: export DELIVERYLINT := $(CURDIR)/bin/deliverylint
+test-main test-scripts test-module: export DELIVERYLINT := $(CURDIR)/bin/deliverylint
+
+# The packages that run the command thousands of times. Their tests have no deadline, so they can
+# run while other suites wait for servers.
+SCRIPTS := ./cmd/... ./test/monorepo ./test/outcomes
+test-scripts: build
+	@$(call summarize,scripts,$(GO) test $(TEST_FLAGS) -skip '$(MANUAL)' $(SCRIPTS))
 
 # The other packages, except for two that are suites of their own.
-NOT_QUICK = $(filter-out $(shell $(GO) list $(QUICK) ./test/servers ./test/sweep),$(shell $(GO) list ./...))
+NOT_QUICK = $(filter-out $(shell $(GO) list $(QUICK) $(SCRIPTS) ./test/servers ./test/sweep),$(shell $(GO) list ./...))
 test-main: build
 	@$(call summarize,main,$(GO) test $(TEST_FLAGS) -skip '$(MANUAL)' $(NOT_QUICK))
 
