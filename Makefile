@@ -149,11 +149,12 @@ test-race:
 		-skip '$(MANUAL)|^TestSlow|$(NOT_RACED)' $(CONCURRENT))
 
 # Runs the tests in DIR that match the pattern RUN and not SKIP, and with WITH_LINT=1 lints that module. The test
-# cache is off, because it does not see the files of the main module that the tests build. TAGS holds build tags.
+# cache is off, because it does not see the files of the main module that the tests build. TAGS holds build tags,
+# which must not reach the prerequisites: those would replace programs in bin/ that other suites are running.
 unexport NAME DIR RUN SKIP TAGS WITH_LINT
-test-module: GOFLAGS += $(if $(TAGS),-tags=$(TAGS))
 test-module: build $(if $(WITH_LINT),staticcheck)
 	@status=0; \
+	$(if $(TAGS),export GOFLAGS="$$GOFLAGS -tags=$(TAGS)";) \
 	$(call summarize,$(NAME),$(GO) -C $(DIR) test $(TEST_FLAGS) -count=1 \
 		-run '$(value RUN)' -skip '$(MANUAL)$(if $(value SKIP),|$(value SKIP))' ./...) || status=1; \
 	$(if $(WITH_LINT),GO=$(GO) .ci/lint $(DIR) || status=1;) \
