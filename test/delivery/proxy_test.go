@@ -9,7 +9,8 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest"
 )
 
-// TestRabbitMQProxy gives a server to the one test of rabbitmqtest that needs one.
+// TestRabbitMQProxy starts a RabbitMQ server, and runs rabbitmqtest's TestProxy with it. TestProxy
+// is the only test of that module that needs a server.
 func TestRabbitMQProxy(t *testing.T) {
 	t.Parallel()
 	cmd := exec.Command("go", "-C", "../../deliverytest/rabbitmqtest", "test", "-vet=off", "-count=1", "-v", "-run", "^TestProxy$")
@@ -19,7 +20,7 @@ func TestRabbitMQProxy(t *testing.T) {
 	}
 }
 
-// noDatabase is run without any server.
+// noDatabase is a test case whose service uses no database, and which must pass without any server.
 var noDatabase = testCase{name: "noDatabase", test: func(t *testing.T) {
 	deliverytest.Service[string]{Start: func(p *deliverytest.Process) (deliverytest.Handler[string], error) {
 		return func(_ context.Context, m string) error { return p.Publish("notes", m) }, nil

@@ -2,55 +2,95 @@ package op
 
 import "time"
 
-// InjectedFailure is the text of the error that a failed step gets.
+// InjectedFailure is the text of the error that a client gets when the test makes an operation
+// fail.
 const InjectedFailure = "deliverytest: injected failure"
 
-// A Gate decides about the steps of one process on one server. Its methods may block.
+// A Gate is the test engine as a proxy sees it. The proxy asks the gate what to do with each
+// operation that one process sends to one server, and the gate injects faults by its verdicts.
+//
+// The methods of a Gate may block, for example to pause a process during a race.
 type Gate interface {
-	// Before is called before s is sent. Unless the verdict is Cut or s is an Ack, the proxy must call after once.
+	// Before returns the verdict on the operation o. The proxy calls Before before it forwards o to
+	// the server. The proxy must later call after exactly once with the server's response, unless
+	// the verdict is Cut or o is of the kind Ack.
 	Before(o Operation) (v Verdict, after After)
-	// Note is told of anything else that happens to a message, such as "requeues it".
+
+	// Note adds a line to the trace about an event that is not an operation, such as "requeues the
+	// message".
 	Note(text string)
-	// Requeued is told that a consumer has sent a message back.
+
+	// Requeued reports that a consumer has asked the broker to deliver a message again.
 	Requeued(Requeue)
-	// Refuse is told of a request that the proxy cannot serve.
+
+	// Refuse ends the run with the error message why. A proxy calls Refuse for a request that the
+	// proxy cannot serve, such as the use of an unsupported feature.
 	Refuse(why string)
 }
 
-// An After is told the answer to a step before the client is. It returns Pass, Fail or Cut. The last two leave
-// the effect of the step as it is. With Fail, the client misses the answer in the way that it would with the real server.
+// An After function reports the server's response to an operation to the gate. The proxy calls the
+// function before it forwards the response to the client.
+//
+// The result is the verdict on the response: Pass, Fail or Cut. Fail and Cut do not undo the
+// operation's effect. With Fail, the client misses the response in the way that is typical of the
+// real server, such as a reset connection or a timeout.
 type After func(Response) Verdict
 
-// Unchanged is the After that lets each answer pass.
+// Unchanged is an [After] function that ignores the response, and lets the client get it.
 func Unchanged(Response) Verdict { return Pass }
 
-// An Response is what a server has made of a step.
+// A Response summarizes how a server has responded to an operation.
 type Response struct {
-	// Rows is the number of rows that a statement has returned or changed, and Digest a checksum of the former.
-	Rows   int
+	// Rows is the number of rows that a statement has returned or changed.
+	Rows int
+
+	// Digest is a checksum of the rows that a statement has returned. It shows whether a repeated
+	// query has found different data.
 	Digest uint32
-	// IsInTx reports whether its client has a transaction open afterwards, and HasFailed whether there was an error.
-	IsInTx, HasFailed bool
-	// Remark is a line for the story.
+
+	// IsInTx is true if the client's session has an open transaction after the operation.
+	IsInTx bool
+
+	// HasFailed is true if the operation has ended with an error.
+	HasFailed bool
+
+	// Remark is a line for the trace, such as the server's error message. It may be empty.
 	Remark string
-	// Outcome is that of a publish, or of a request that writes.
+
+	// Outcome says whether a publish or an HTTP write has taken effect.
 	Outcome Outcome
-	// Delay is set if Fail holds back the answer for that long, and gives the client no other sign.
+
+	// Delay is the time for which the proxy withholds the response if the verdict on the response
+	// is Fail. It is zero if the client notices that verdict at once, as with a closed connection.
 	Delay time.Duration
 }
 
-// An Outcome is what has become of a step that sends something.
+// An Outcome says whether a publish or an HTTP write has taken effect.
 type Outcome int
 
 const (
+	// Dropped means that the operation adds no message or request to the final state, for example
+	// because the operation has failed or the broker has discarded a duplicate.
 	Dropped Outcome = iota
+
+	// Stored means that the broker has stored the message, or that the stubbed HTTP API has
+	// accepted the request.
 	Stored
-	Forwarded // it is left to the queue of another service
-	KeyReused // it has no effect, since another request has had its idempotency key
+
+	// Forwarded means that none of the service's own queues takes the message. The test assumes
+	// that the queue of another service takes the message, and counts the message as sent.
+	Forwarded
+
+	// KeyReused means that an HTTP request has had no effect, because an earlier request with
+	// different data has used the same idempotency key.
+	KeyReused
 )
 
-// Acknowledge reports whether a process may give up a message. text says how, such as "rejects it".
-// own names the topic if the message is known to come from the service itself.
+// Acknowledge asks the gate whether a consumer's acknowledgement or final rejection of a message
+// may reach the broker. If the result is false, the proxy must close the connection instead.
+//
+// text is the line for the trace, such as "rejects the message". own is the message's topic if the
+// service is known to have published the message itself, and "" otherwise.
 func Acknowledge(g Gate, text, own string) bool {
 	name := Name{Verb: Acknowledgement.Verb, Target: own}
 	switch verdict, _ := g.Before(Operation{Kind: Ack, Name: name, Text: text}); verdict {
@@ -64,11 +104,15 @@ func Acknowledge(g Gate, text, own string) bool {
 	}
 }
 
-// A Requeue says how a message is to come again.
+// A Requeue describes a consumer's request that the broker deliver a message again.
 type Requeue struct {
-	// Limit is the number of deliveries after which its broker drops it, or 0.
+	// Limit is the number of deliveries after which the broker drops the message, or 0 if there is
+	// no limit.
 	Limit int
-	// IsDelayed is set if the consumer has asked for a delay, and Skipped is the part of that which the proxy leaves out.
+
+	// IsDelayed is true if the consumer has asked for a delay before the next delivery.
 	IsDelayed bool
-	Skipped   time.Duration
+
+	// Skipped is the part of the requested delay that the proxy leaves out to keep the test fast.
+	Skipped time.Duration
 }

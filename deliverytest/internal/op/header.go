@@ -7,14 +7,23 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/words"
 )
 
-// A Header is one of a message. Its name may occur again.
-type Header struct{ Name, Value string }
+// A Header is a header of a published message. A message may have several headers with the same
+// name.
+type Header struct {
+	// Name is the header's name, such as "message-id".
+	Name string
 
-// idHeaders match the names of a header with the ID of a message, the most usual first.
+	// Value is the header's value as text.
+	Value string
+}
+
+// idHeaders match the names of headers that usually hold the ID of a message. A header that matches
+// the first pattern is preferred.
 var idHeaders = []*regexp.Regexp{words.IDHeader, words.FallbackIDHeader}
 
-// WithHeaders returns m with the given headers. Unless m has an ID, one with a usual name becomes that.
-// The values of a repeated name are joined.
+// WithHeaders returns a copy of m whose Headers field holds the given headers. The values of a
+// repeated name are joined with commas. If m has no ID, a header with a typical name for an ID,
+// such as "message-id", becomes the ID and is left out of Headers.
 func (m Message) WithHeaders(headers []Header) Message {
 	for _, id := range idHeaders {
 		i := slices.IndexFunc(headers, func(h Header) bool { return id.MatchString(h.Name) })
@@ -33,5 +42,6 @@ func (m Message) WithHeaders(headers []Header) Message {
 	return m
 }
 
-// IsForFailures reports whether a topic or queue is named like one that gets messages only after an error.
+// IsForFailures reports whether the name of a topic or queue, such as "orders.dlq" or
+// "orders-retry", suggests that the topic or queue gets messages only after an error.
 func IsForFailures(name string) bool { return words.FailureTopic.MatchString(name) }

@@ -8,39 +8,77 @@ import (
 	"sync"
 )
 
-// A Link listens on the loopback interface, and passes the connections of one process to a [Client].
+// A Link is the listening side of a proxy. It accepts the connections that one process makes to one
+// server, and passes each connection to a [Client]. The engine closes the connections of a link to
+// simulate a crash or a network failure.
 type Link struct {
+	// Client is the proxy that serves the link's connections.
 	Client Client
 
-	listener  net.Listener
-	cancel    context.CancelFunc
-	accepting chan struct{}
-	serving   sync.WaitGroup
+	// listener accepts the process's connections.
+	listener net.Listener
 
-	mu    sync.Mutex
-	open  map[net.Conn]connState // nil after Cut
+	// cancel cancels the context that the link passes to [Client.Serve].
+	cancel context.CancelFunc
+
+	// accepting is closed when the goroutine that accepts connections has ended.
+	accepting chan struct{}
+
+	// serving counts the running calls of [Client.Serve].
+	serving sync.WaitGroup
+
+	// mu guards the fields below.
+	mu sync.Mutex
+
+	// open holds the connections that are being served. It is nil after [Link.Cut].
+	open map[net.Conn]connState
+
+	// usage counts the link's connections so far.
 	usage Usage
-	// rejections is the number of connections that are still to be turned away after Sever.
+
+	// rejections is the number of new connections that the link must still reject after
+	// [Link.Interrupt].
 	rejections int
 }
 
-// A connState is the state of a connection: how many have come before it, and a channel that is closed when the server has dealt with it.
+// A connState is what a [Link] knows about one open connection.
 type connState struct {
+	// earlier is the number of connections that the link had served before this connection.
 	earlier int
-	done    chan struct{}
+
+	// done is closed when [Client.Serve] has returned for the connection.
+	done chan struct{}
 }
 
-// A Usage counts the connections of a link: all that it has served, the most at once, those that came after Cut, and those that it has turned away after Sever.
-type Usage struct{ Total, Peak, Late, Refused int }
+// A Usage counts the connections of a [Link].
+type Usage struct {
+	// Total is the number of connections that the link has served.
+	Total int
 
-// recentPorts holds those of the latest links. The pool of an earlier run may still dial one, and must not reach a later run there.
+	// Peak is the largest number of connections that were open at the same time.
+	Peak int
+
+	// Late is the number of connections that arrived after [Link.Cut], and were closed at once.
+	Late int
+
+	// Refused is the number of connections that the link has rejected after [Link.Interrupt].
+	Refused int
+}
+
+// recentPorts holds the ports of the most recent links, so that no new link reuses such a port. The
+// connection pool of an earlier run may still dial its old port, and must not connect to a later
+// run.
 var recentPorts struct {
 	sync.Mutex
+
+	// ring holds the port numbers. A new port overwrites the oldest port.
 	ring [2048]int
+
+	// next is the index in ring at which the next port is stored.
 	next int
 }
 
-// ListenUnused listens on a free port that is not among those.
+// ListenUnused listens on a free loopback port that no recent link has used.
 func ListenUnused() (net.Listener, error) {
 	recentPorts.Lock()
 	defer recentPorts.Unlock()
@@ -55,11 +93,12 @@ func ListenUnused() (net.Listener, error) {
 			recentPorts.next = (recentPorts.next + 1) % len(recentPorts.ring)
 			return listener, nil
 		}
-		defer listener.Close() // until then, the system cannot offer it again
+		defer listener.Close() // While the listener is open, the system cannot offer its port again.
 	}
 }
 
-// Listen starts a link to server.
+// Listen starts a link to server on an unused loopback port. The link's proxy asks gate about each
+// operation.
 func Listen(server Server, gate Gate) (*Link, error) {
 	listener, err := ListenUnused()
 	if err != nil {
@@ -83,6 +122,8 @@ func NewLink(listener net.Listener, server Server, gate Gate) *Link {
 	return l
 }
 
+// serve passes conn to the link's client in a new goroutine. It closes conn instead if the link has
+// been cut, or is rejecting connections after [Link.Interrupt].
 func (l *Link) serve(ctx context.Context, conn net.Conn) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -113,17 +154,18 @@ func (l *Link) serve(ctx context.Context, conn net.Conn) {
 	}()
 }
 
-// Addr returns the host and port of l.
+// Addr returns the address on which the link listens, in the form HOST:PORT.
 func (l *Link) Addr() string { return l.listener.Addr().String() }
 
-// Usage returns the counts so far.
+// Usage returns the counts of the link's connections so far.
 func (l *Link) Usage() Usage {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.usage
 }
 
-// Cut closes all connections, and turns new ones away. The port stays taken.
+// Cut closes all connections of the link, as the crash of the process would, and makes the link
+// close each new connection at once. The link keeps its port until [Link.Close].
 func (l *Link) Cut() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -134,8 +176,12 @@ func (l *Link) Cut() {
 	l.cancel()
 }
 
-// Interrupt closes all connections but the first own ones, and returns when the server has dealt with that.
-// As a server does that is not back yet, it turns away the first attempt to replace each, and then takes new ones.
+// Interrupt simulates a network failure or a restart of the server. It closes the link's open
+// connections, waits until the server has dealt with their end, and returns how many it has closed.
+// The link's first own connections belong to the test, and stay open.
+//
+// Like a server that is not back yet, the link then rejects as many new connections as Interrupt
+// has closed, and accepts connections again afterwards.
 func (l *Link) Interrupt(own int) (closed int) {
 	l.mu.Lock()
 	open := maps.Clone(l.open)
@@ -151,16 +197,18 @@ func (l *Link) Interrupt(own int) (closed int) {
 	return len(open)
 }
 
-// Wait returns when the server has dealt with the connections that Cut has closed, and so has rolled back.
+// Wait blocks until the server has dealt with the end of all connections that [Link.Cut] has
+// closed. Their open transactions have then been rolled back.
 func (l *Link) Wait() { l.serving.Wait() }
 
-// Close frees the port.
+// Close stops listening, and frees the link's port. It does not close open connections.
 func (l *Link) Close() {
 	l.listener.Close()
 	<-l.accepting
 }
 
-// Reset ends a connection as a broken network does.
+// Reset closes conn abruptly, as a broken network does. The peer of a TCP connection gets the error
+// "connection reset" instead of the end of the stream.
 func Reset(conn net.Conn) {
 	if tcp, ok := conn.(*net.TCPConn); ok {
 		tcp.SetLinger(0)

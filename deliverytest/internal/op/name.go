@@ -11,20 +11,25 @@ import (
 type Name struct {
 	// Verb is the SQL verb, the Redis command or the HTTP method, or a word such as "publish".
 	Verb string
-	// Target is what the operation is about: a table, a key pattern, a topic, or a host and a path.
+
+	// Target is what the operation acts on: a table, a key pattern, a topic, or a host and a path.
 	// It is empty for an operation such as BEGIN.
 	Target string
-	// After is set for the COMMIT or ROLLBACK of a program. It is the formatted name of the
-	// transaction's last operation, which tells the handler's COMMIT from the relay's.
+
+	// After is set for the COMMIT or ROLLBACK of a program in an end-to-end test. It is the
+	// formatted name of the transaction's last operation, such as "UPDATE orders", and
+	// distinguishes the handler's COMMIT from the outbox relay's COMMIT.
 	After string
-	// IsPoll is true for a background query with which a relay finds work.
+
+	// IsPoll is true for a background query with which an outbox relay looks for work.
 	IsPoll bool
 	// IsResponse is true for the response to the HTTP request that Verb and Target name.
 	IsResponse bool
 }
 
-// Acknowledgement names the operation after which a message that the test has sent does not come
-// again. For an HTTP server under test, that operation is its successful response.
+// Acknowledgement is the name of the operation with which a service acknowledges a message from the
+// test, so that the message is not delivered again. For an HTTP server under test, the
+// acknowledgement is the server's successful response.
 var Acknowledgement = Name{Verb: "acknowledgement"}
 
 // NameOf returns the name for a text that a test has chosen, such as "redis SETNX".
@@ -60,10 +65,11 @@ func (n Name) String() string {
 type Phase int
 
 const (
-	// Handling is the call of a handler. All that a program does for a message is in this phase,
-	// since the test does not call the relay of a program.
+	// Handling is the phase in which the test calls the service's message handler. In an end-to-end
+	// test all operations are in this phase, because the program runs its outbox relay by itself.
 	Handling Phase = iota
-	// Relaying is a round of a relay that the test has started.
+
+	// Relaying is the phase in which an in-process test runs a round of the service's outbox relay.
 	Relaying
 )
 
@@ -72,17 +78,19 @@ const (
 type ID struct {
 	// Name says what the operation does.
 	Name Name
-	// Phase is the phase of the work.
+
+	// Phase says whether the handler or the outbox relay has made the operation.
 	Phase Phase
-	// Occurrence is 1 for the work's first operation with this name, 2 for the second, and so on.
-	// It is 0 only in the zero ID, which stands for no operation.
+
+	// Occurrence is 1 for the first operation with this name in its [Work], 2 for the second, and
+	// so on. It is 0 only in the zero ID, which stands for no operation.
 	Occurrence int
 }
 
 // First returns the ID of a handler's first operation with the name n.
 func (n Name) First() ID { return ID{Name: n, Occurrence: 1} }
 
-// IsZero reports whether id stands for no operation.
+// IsZero reports whether id is the zero ID, which stands for no operation.
 func (id ID) IsZero() bool { return id == ID{} }
 
 // String returns the stored form of id, such as "relay publish orders (2)".

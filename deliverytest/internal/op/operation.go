@@ -1,67 +1,131 @@
-// Package op has the words that the servers and the engine share.
+// Package op defines the types that the test engine shares with the proxies for databases, brokers
+// and HTTP APIs.
 //
-// A [Server] lasts for one run. Each process reaches it through a proxy of its
-// own, which describes each request as a [Step], and asks a [Gate] what becomes of it.
+// A [Server] lasts for one run of a test. Each process under test connects to the server through a
+// proxy of its own, a [Client]. The proxy describes each request as an [Operation], and asks a
+// [Gate] for a [Verdict], which says whether to forward the operation or to inject a fault.
 package op
 
 import "slices"
 
-// A Kind says what a step does.
+// A Kind classifies an [Operation] by what the operation does. The kinds from Query on are the
+// statements, which go to a database or to Redis.
 type Kind int
 
 const (
-	Wrapped      Kind = iota // the test has wrapped it
-	Publish                  // it sends a message
-	Ack                      // it gives up a message for good, or answers a request
-	Housekeeping             // a driver sends it at moments that differ between runs, so it gets no fault
+	// Wrapped is a call that has no proxy, and that the test has wrapped in Process.Step.
+	Wrapped Kind = iota
 
-	HTTPRead     // it is a request by HTTP that only reads
-	HTTPWrite    // it is one that writes
-	HTTPResponse // it is the answer to that
+	// Publish sends a message to a broker.
+	Publish
 
-	Query // it is a statement of none of the following kinds
+	// Ack acknowledges or finally rejects a message, so that the message is not delivered again.
+	// The successful response of a service to the test's request is an Ack too.
+	Ack
+
+	// Housekeeping is a request that a database driver sends by itself, such as a ping. Such
+	// requests come at moments that differ between runs, so they get no fault.
+	Housekeeping
+
+	// HTTPRead is an HTTP request that changes nothing, such as a GET.
+	HTTPRead
+
+	// HTTPWrite is an HTTP request that may change something, such as a POST.
+	HTTPWrite
+
+	// HTTPResponse is the response to an HTTPWrite. The response is an operation of its own, so
+	// that a fault can lose the response after the request has taken effect.
+	HTTPResponse
+
+	// Query is a statement that is not of a more specific kind, such as a SELECT.
+	Query
+
+	// Write is a statement that changes data, such as an INSERT.
 	Write
+
+	// Begin is a statement that starts a transaction.
 	Begin
+
+	// Commit is a statement that commits a transaction.
 	Commit
+
+	// Rollback is a statement that rolls back a transaction.
 	Rollback
-	Poll // a relay finds work with it, which only the engine can tell
+
+	// Poll is a background query with which an outbox relay has found work. A proxy cannot
+	// recognize a poll, so only the engine gives an operation this kind.
+	Poll
 )
 
-// A Operation is a request that may meet a fault.
+// An Operation is a request of the service into which the test can inject a fault: a statement, a
+// publish, an acknowledgement or an HTTP call.
 type Operation struct {
+	// Kind classifies the operation, for example as a write or a publish.
 	Kind Kind
-	// Name says what the operation does, without any values.
+
+	// Name says what the operation does, without any values, such as "UPDATE orders".
 	Name Name
-	// Text is what the trace shows, such as the whole SQL statement.
+
+	// Text is what the trace shows for the operation, such as the whole SQL statement.
 	Text string
-	// Server names the backend, such as "the database". The gate sets it.
+
+	// Server names the backend that the operation goes to, such as "the database". The gate sets
+	// this field, not the proxy.
 	Server string
 
-	// Shape is the text of a statement without its values, and so is equal in each round of a poll.
-	Shape   string
+	// Shape is the text of a statement without its values. All rounds of a background query have
+	// the same shape.
+	Shape string
+
+	// Session is the database connection on which a statement is sent.
 	Session Session
-	// Autocommits reports whether it may write, and is in no transaction. IsOutsideTx reports whether it is
-	// outside a transaction that its process has open, and IsSchemaWork whether it may be a part of a migration.
-	Autocommits, IsOutsideTx, IsMigration bool
-	// IsAtomic reports whether nothing can come between its start and its commit, so that it cannot be held.
+
+	// Autocommits is true for a statement that may write and is not in a transaction, so that the
+	// server commits the statement at once.
+	Autocommits bool
+
+	// IsOutsideTx is true for a statement that is not in a transaction, although its process has a
+	// transaction open on another connection.
+	IsOutsideTx bool
+
+	// IsMigration is true for a statement that may be a part of a schema migration, such as CREATE
+	// TABLE.
+	IsMigration bool
+
+	// IsAtomic is true for an autocommit write whose commit the proxy cannot postpone, such as a
+	// Redis command. The verdict Hold does not apply to such a write.
 	IsAtomic bool
-	// MayLoseTx reports whether it follows a write in a transaction that a deadlock would undo, and another error would not.
+
+	// MayLoseTx is true for a statement that follows a write in the same transaction, on a server
+	// where a deadlock rolls back the whole transaction and other errors do not, as in MySQL.
 	MayLoseTx bool
-	// Lock names a lock with an expiry that it tries to take, or with Unlocks removes whoever holds it. Its client is a [Locker].
-	Lock    string
+
+	// Lock is the key pattern of an expiring lock that the operation tries to take or, if Unlocks
+	// is true, deletes. If Lock is not empty, the operation's [Client] is a [Locker].
+	Lock string
+
+	// Unlocks is true if the operation deletes the lock that Lock names, without checking which
+	// process holds the lock by now.
 	Unlocks bool
 
-	// Message is what a publish sends.
+	// Message is the message that a publish sends.
 	Message Message
-	Risk    Risk
-	// HTTP is what an HTTP request sends.
+
+	// Risk says how the broker can lose a published message without the publisher noticing.
+	Risk Risk
+
+	// HTTP holds the data of an HTTP request.
 	HTTP HTTPRequest
 
-	// Phase is the phase of the operation's work. [Work.Add] sets it.
+	// Phase says whether the handler or the outbox relay has made the operation. [Work.Add] sets
+	// it.
 	Phase Phase
-	// Occurrence counts the work's operations with the same name, from 1. [Work.Add] sets it.
+
+	// Occurrence is 1 for the first operation with this name in its [Work], 2 for the second, and
+	// so on. [Work.Add] sets it.
 	Occurrence int
-	// IsUnrouted is true for a publish that none of the service's own queues takes.
+
+	// IsUnrouted is true for a publish whose message none of the service's own queues takes.
 	// [Work.Routed] sets it.
 	IsUnrouted bool
 }
@@ -70,31 +134,35 @@ type Operation struct {
 type HTTPRequest struct {
 	// Params holds the variable parts of the URL, under keys such as "(path).2" and "(query).page".
 	Params map[string]string
-	// Body is the body, decompressed. A form has been converted to JSON.
+
+	// Body is the request's body, decompressed. A form has been converted to JSON.
 	Body []byte
 	// Resource is the URL that a PUT replaces or a DELETE removes. It is empty for other methods.
 	Resource string
-	// Secrets holds the values in the request that may be secret.
+
+	// Secrets holds the values in the request that may be secret, and that reports must not show.
 	Secrets []string
+
 	// Volatile holds the secrets that a client may renew between two runs, such as access tokens.
+	// They are left out when the requests of two runs are compared.
 	Volatile []string
 }
 
-// ID returns the identity of o within its work.
+// ID returns the identity of o within its [Work]: its name, phase and occurrence.
 func (o Operation) ID() ID { return ID{Name: o.Name, Phase: o.Phase, Occurrence: o.Occurrence} }
 
-// IsStatement reports whether s goes to a database.
+// IsStatement reports whether o is an SQL statement or a Redis command.
 func (o Operation) IsStatement() bool { return o.Kind >= Query }
 
-// IsHTTP reports whether s is a request by HTTP, or the answer to one.
+// IsHTTP reports whether o is an HTTP request, or the response to an HTTP request.
 func (o Operation) IsHTTP() bool {
 	return o.Kind == HTTPRead || o.Kind == HTTPWrite || o.Kind == HTTPResponse
 }
 
-// IsOutgoing reports whether s has an effect that cannot be taken back.
+// IsOutgoing reports whether o is a publish or an HTTP write, whose effect no rollback can undo.
 func (o Operation) IsOutgoing() bool { return o.Kind == Publish || o.Kind == HTTPWrite }
 
-// IsTxControl reports whether s begins or ends a transaction.
+// IsTxControl reports whether o begins, commits or rolls back a transaction.
 func (o Operation) IsTxControl() bool {
 	return o.Kind == Begin || o.Kind == Commit || o.Kind == Rollback
 }
@@ -108,20 +176,34 @@ func (o Operation) Table() string {
 	return o.Name.Target
 }
 
-// Is returns a function that reports whether a step is of the given kind.
+// Is returns a function that reports whether an operation is of the given kind, for use with
+// functions such as [slices.ContainsFunc].
 func Is(kind Kind) func(Operation) bool { return func(o Operation) bool { return o.Kind == kind } }
 
-// A Message is what a process publishes.
+// A Message is a message that a process under test publishes to a broker.
 type Message struct {
-	Topic, Key, ID string
-	Body           []byte
-	// Headers holds the other headers and properties that a consumer can read.
+	// Topic is the Kafka topic, the NATS subject, the Redis channel, or RabbitMQ's exchange and
+	// routing key.
+	Topic string
+
+	// Key is the key of a Kafka record. It is empty for other brokers.
+	Key string
+
+	// ID is the message's ID, from a property or a header such as "message-id". It may be empty.
+	ID string
+
+	// Body is the message's payload.
+	Body []byte
+
+	// Headers holds the headers and properties that a consumer can read, apart from the ID.
 	Headers map[string]string
-	// IsDeduplicated reports whether the broker drops a later message with the same ID.
+
+	// IsDeduplicated is true if the broker drops a later message with the same ID.
 	IsDeduplicated bool
 }
 
-// Publishing returns the step that sends m.
+// Publishing returns the operation that publishes m. risk says how the broker could lose m
+// unnoticed.
 func Publishing(m Message, risk Risk) Operation {
 	name := Name{Verb: "publish", Target: m.Topic}
 	return Operation{Kind: Publish, Name: name, Text: name.String(), Message: m, Risk: risk}
@@ -131,32 +213,54 @@ func Publishing(m Message, risk Risk) Operation {
 type Risk int
 
 const (
-	NoRisk      Risk = iota
-	Unconfirmed      // the publisher has asked for no answer
-	Transient        // the broker answers before it has stored the message for good
+	// NoRisk means that the publisher waits for a confirmation, which the broker sends only after
+	// it has stored the message durably.
+	NoRisk Risk = iota
+
+	// Unconfirmed means that the publisher has not asked the broker for a confirmation.
+	Unconfirmed
+
+	// Transient means that the broker confirms the message before it has stored the message
+	// durably, so that a restart of the broker can lose the message.
+	Transient
 )
 
-// A Work is one delivery of a message, or the rounds of the relay that follow one.
-// For a program it is all that follows from sending a message, in however many processes.
+// A Work records the operations that a service makes because of one message from the test.
+//
+// In an in-process test, a work is either one call of the handler, or the rounds of the outbox
+// relay that follow the call. In an end-to-end test, a work is everything that follows from sending
+// the message, even across restarts of the program.
 type Work struct {
+	// Message is the index of the test's message that has caused the work.
 	Message int
+
+	// IsRelay is true if the work consists of rounds of the outbox relay rather than a call of the
+	// handler.
 	IsRelay bool
-	// Operations have names that are unique within the work.
+
+	// Operations holds the work's operations in the order in which they were made. Each operation
+	// has a different [ID].
 	Operations []Operation
-	// Counts holds how often each plain name has occurred.
+
+	// Counts holds the number of the work's operations with each name.
 	Counts Counts
-	// Delivery is set if the handler has passed the message to a broker.
+
+	// Delivery is set if the test has sent the message to the service through a broker. It is nil
+	// for a direct call or an HTTP request.
 	Delivery *Delivery
-	// Unrouted holds the topics that none of the service's own queues has taken.
+
+	// Unrouted holds the topics of the work's publishes that none of the service's own queues has
+	// taken.
 	Unrouted map[string]bool
 }
 
-// NewWork returns a work without steps.
+// NewWork returns a work without operations for the test's message with the given index.
 func NewWork(message int, isRelay bool) *Work {
 	return &Work{Message: message, IsRelay: isRelay, Counts: Counts{}, Unrouted: map[string]bool{}}
 }
 
-// Add appends o to the work, and returns the ID that o has there.
+// Add appends o to the work's operations, with its Phase and Occurrence set, and returns the
+// resulting ID.
 func (w *Work) Add(o Operation) ID {
 	w.Counts[o.Name]++
 	o.Occurrence = w.Counts[o.Name]
@@ -167,10 +271,13 @@ func (w *Work) Add(o Operation) ID {
 	return o.ID()
 }
 
-// HasPolled reports whether the steps of w now include those of a relay.
+// HasPolled reports whether an outbox relay has taken part in w: either w consists of rounds of the
+// relay, or one of its operations is a poll.
 func (w *Work) HasPolled() bool { return w.IsRelay || slices.ContainsFunc(w.Operations, Is(Poll)) }
 
-// Routed returns the first n steps, with what is now known of their routing.
+// Routed returns a copy of the work's first n operations, in which IsUnrouted is set for each
+// publish that no queue of the service has taken. That fact is not known yet when an operation is
+// added.
 func (w *Work) Routed(n int) []Operation {
 	operations := slices.Clone(w.Operations[:n])
 	for i, o := range operations {
@@ -179,10 +286,10 @@ func (w *Work) Routed(n int) []Operation {
 	return operations
 }
 
-// Counts holds a number for each name of a step.
+// Counts maps the name of an operation to a number, such as how often the operation has been made.
 type Counts map[Name]int
 
-// Max returns the largest count, or 0.
+// Max returns the largest number in c, or 0 if c is empty.
 func (c Counts) Max() (n int) {
 	for _, count := range c {
 		n = max(n, count)

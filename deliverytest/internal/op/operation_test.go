@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// Users store these names in Accept.
+// TestNames checks the formatted names of operations, which users store in calls of Accept.
 func TestNames(t *testing.T) {
 	publish := Publishing(Message{Topic: "orders"}, NoRisk)
 	insert := Operation{Kind: Write, Name: NameOf("INSERT a")}
@@ -73,7 +73,7 @@ func TestRouted(t *testing.T) {
 	}
 }
 
-// A fixed is a gate that gives each step the same verdict.
+// A fixed is a gate that gives each operation the same verdict.
 type fixed Verdict
 
 func (f fixed) Before(Operation) (Verdict, After) { return Verdict(f), Unchanged }
@@ -113,7 +113,8 @@ func TestVerdictNames(t *testing.T) {
 	}
 }
 
-// A greeter is a server that says one byte, and then waits for the end of its process.
+// A greeter is a server that writes one byte to each connection, and then waits until the link is
+// cut.
 type greeter struct{}
 
 func (g greeter) Connect(Gate, *net.TCPAddr) Client { return g }

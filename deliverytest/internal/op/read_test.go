@@ -18,7 +18,10 @@ func TestAppendRead(t *testing.T) {
 }
 
 // An emptyReader has no data, and records the size of the buffer that it was asked to fill.
-type emptyReader struct{ asked int }
+type emptyReader struct {
+	// asked is the length of the buffer in the last call of Read.
+	asked int
+}
 
 func (r *emptyReader) Read(p []byte) (int, error) {
 	r.asked = len(p)

@@ -12,29 +12,48 @@ import (
 	"unicode/utf8"
 )
 
-// A Backend is a kind of server, such as Kafka. A run opens it when a process first asks for its address.
+// A Backend is a kind of server, such as Kafka. A run opens a server of the backend when a process
+// first asks for the backend's address.
 type Backend struct {
+	// Name is what reports call the backend, such as "Kafka" or "the database". For a stubbed HTTP
+	// API it is the API's HOST or HOST:PORT.
 	Name string
-	// Port is its usual one, if it has any. IsWeb is set for a host that speaks HTTP, whose Name is then its address.
-	Port  int
+
+	// Port is the backend's default port, such as 9092 for Kafka, or 0 if there is none.
+	Port int
+
+	// IsWeb is true for a stubbed HTTP API.
 	IsWeb bool
-	Open  func() (Server, error)
+
+	// Open returns a new, empty server for one run.
+	Open func() (Server, error)
 }
 
-// A Database is the product for the SQL server of one test. Setup and Process.URL use it.
+// A Database is the [Backend] for the SQL server of one test. The test's Setup function and
+// Process.URL connect to it.
 type Database struct {
 	Backend
-	// URL returns what the drivers of the server take, given the results of [Host.Attach].
+
+	// URL returns the connection string for the server's drivers, given the proxy and the address
+	// that [Host.Attach] has returned.
 	URL func(client Client, addr string) string
-	// Connect returns the pool that Setup gets for such a URL.
+
+	// Connect opens the connection pool that the test's Setup function gets, given a result of URL.
 	Connect func(url string) (*sql.DB, error)
-	// Password is that of a server which the user has named, or "".
+
+	// Password is the password of the server if the user has configured the server, and ""
+	// otherwise. Reports hide the password.
 	Password string
-	// Close waits until the stores that were closed are gone.
+
+	// Close releases the server at the end of the test. It waits until the databases of all closed
+	// stores have been dropped.
 	Close func() error
 }
 
-// OnServer sets the Name, Open and Close of d. It connects to a server only when a run first needs a database, which create then makes there.
+// OnServer sets the Name, Open and Close fields of d, so that d connects to its SQL server lazily.
+//
+// The first call of d.Open calls connect, and each call of d.Open calls create to make a new
+// database on the server. d.Close calls close only if connect has succeeded.
 func OnServer[S any](d *Database, connect func() (*S, error), create func(*S) (Server, error), close func(*S) error) {
 	var connected atomic.Pointer[S]
 	connect = sync.OnceValues(connect)
@@ -55,112 +74,174 @@ func OnServer[S any](d *Database, connect func() (*S, error), create func(*S) (S
 	}
 }
 
-// A Server is empty at first, and nothing but its run uses it. It may also be a [Store], a [Parker] or a [Diagnoser].
+// A Server is one run's instance of a [Backend], such as a database or a broker. It is empty at
+// first, and no other run uses it. A Server may also implement [Store], [DeadLetterCounter] or
+// [Diagnoser].
 type Server interface {
-	// Connect returns the proxy for one process, whose clients dial addr.
+	// Connect returns a new proxy to the server for one process. The proxy asks gate about each
+	// operation. addr is the address that the process dials to connect to the proxy.
 	Connect(gate Gate, addr *net.TCPAddr) Client
+
+	// Close releases the server, and discards its data.
 	Close() error
 }
 
-// A Store is a server whose data is a part of the result.
+// A Store is a [Server] whose data belongs to the final state of a run, such as an SQL database or
+// Redis.
 type Store interface {
 	Server
-	// Rows returns the rows of each table as JSON objects. It has an entry for an empty table too.
+
+	// Rows returns the rows of each table as JSON objects, by the table's name. An empty table has
+	// an entry too.
 	Rows() (map[string][]string, error)
-	// Freeze ends the use of a store that has been set up. Each run then starts from a Copy.
+
+	// Freeze turns a store that the test has set up into a template. Nothing uses the store
+	// afterwards, and each run starts from a Copy.
 	Freeze() error
+
+	// Copy returns a new store with the data of a frozen store.
 	Copy() (Store, error)
-	// OffsetSequences makes it generate other values than the other copies do.
+
+	// OffsetSequences makes the store generate other IDs than the other copies of its template do.
+	// Comparing two runs then shows which values are generated.
 	OffsetSequences() error
-	// ShiftTimes moves its recent and future times back, so that leases and backoffs end. It leaves the fixed ones alone.
+
+	// ShiftTimes moves the store's recent and future timestamps back by the given duration, so that
+	// leases and backoffs end without a real wait. A timestamp that is listed in fixed stays
+	// unchanged.
 	ShiftTimes(by time.Duration, fixed []time.Time) error
-	// IsBypassed reports whether a client is connected, other than through a proxy.
+
+	// IsBypassed reports whether a client is connected to the store directly, rather than through a
+	// proxy.
 	IsBypassed() (bool, error)
-	// MaxConnections returns the number of connections that all copies may have together.
+
+	// MaxConnections returns the number of connections that all copies of the store may have open
+	// together.
 	MaxConnections() (int, error)
 }
 
-// A DeadLetterCounter is a server that sets messages aside by itself.
+// A DeadLetterCounter is a broker's [Server] that moves failed messages to a dead-letter queue by
+// itself, without a publish by the service.
 type DeadLetterCounter interface {
+	// DeadLetters returns the number of messages that the broker has dead-lettered so far.
 	DeadLetters() (int, error)
 }
 
-// A Diagnoser is a server that may know why a client does not go on.
+// A Diagnoser is a [Server] that may be able to explain why a client makes no progress.
 type Diagnoser interface {
-	// WhyStuck returns a sentence without its period, or "".
+	// WhyStuck returns a hint to add to the error message about a timeout, as a sentence without
+	// the final period. It returns "" if the server has no hint.
 	WhyStuck() string
 }
 
-// A Client stands for all connections of one process. It may also be a [Consumer].
+// A Client is the proxy that serves all connections of one process to one [Server]. The Client of a
+// broker also implements [Consumer].
 type Client interface {
-	// Serve carries a connection until it is closed, and the server has dealt with its requests.
-	// ctx ends with the process.
+	// Serve proxies conn. It returns when conn has been closed and the server has dealt with all
+	// requests from conn. ctx is canceled when the process ends.
 	Serve(ctx context.Context, conn net.Conn)
 }
 
-// A StandIn is a client that must be told if the process takes it for another server of its kind.
+// A StandIn is a [Client] that can accept connections which were meant for another server of the
+// same kind. The sandbox redirects such connections, for example from a database host that is
+// hard-coded in the program.
 type StandIn interface {
+	// StandIn tells the proxy that the process has been redirected to it. The proxy then accepts
+	// settings that were meant for the other server, such as another user and database name.
 	StandIn()
 }
 
-// A Consumer is the client of a broker.
+// A Consumer is the [Client] of a message broker. It tracks what its process consumes, so that the
+// engine can tell when the process has finished with a message.
 type Consumer interface {
-	// IsSubscribed reports whether the process has asked for any messages.
+	// IsSubscribed reports whether the process has subscribed to any topic or queue.
 	IsSubscribed() bool
-	// Unacknowledged names a message that the process has yet to acknowledge, as the end of
-	// "the program does not ...". It returns "" if there is none.
+
+	// Unacknowledged says what the process still has to do to finish its messages, such as
+	// "acknowledge its message". The text completes the sentence "the program does not ...". It is
+	// "" if no message is outstanding.
 	Unacknowledged() (string, error)
-	// Expire does at once what a timeout would do with the messages that the process holds.
+
+	// Expire ends the broker's timeouts for the outstanding messages now, so that the broker
+	// delivers the messages again without a real wait.
 	Expire()
-	// Leave does at once what timeouts would do after the end of the process.
+
+	// Leave is called after the process has ended. It does at once what the broker would do after a
+	// timeout, such as removing the process from its consumer group.
 	Leave()
 }
 
-// A Subscriber is a consumer that can name what a test leaves out.
+// A Subscriber is a [Consumer] that can list the subscriptions which a test has not exercised.
 type Subscriber interface {
-	// UnusedSubscriptions returns, in order, the topics or queues that the process reads, and in which no message has come.
+	// UnusedSubscriptions returns the sorted names of the topics or queues that the process
+	// consumes, but that have not had any message.
 	UnusedSubscriptions() []string
 }
 
-// A Restarter is a consumer that has more to do than to lose its connections when its broker restarts.
+// A Restarter is a [Consumer] that must update the broker's state when the test simulates a restart
+// of the broker. For any other consumer, a restart only closes the connections.
 type Restarter interface {
-	// Restart is called before they are cut. It drops what the broker has only in memory, and returns a clause about that, or "". The first own connections were those of the test.
+	// Restart discards the state that the broker keeps only in memory. The engine calls Restart
+	// before it closes the process's connections. The first own connections of the process were
+	// made by the test, not by the service.
+	//
+	// lost is a clause for the trace, such as ", and forgets the stream S", or "" if nothing is
+	// lost.
 	Restart(own int) (lost string, err error)
 }
 
-// A Rebalancer is a consumer in a group.
+// A Rebalancer is a [Consumer] whose process may be a member of a consumer group, as in Kafka.
 type Rebalancer interface {
-	// Rebalance tells the process to join again. It gets no message until it has.
+	// Rebalance starts a rebalance, which makes the process join its consumer groups again. The
+	// test sends the process no message until the process has rejoined.
 	Rebalance()
 }
 
-// A Locker is the client of a store whose locks expire, and can be released by anyone.
+// A Locker is the [Client] of a store such as Redis, whose locks expire and can be deleted by any
+// client.
 type Locker interface {
-	// Release removes each lock that the process holds under the given [Step.Lock].
+	// Release deletes each lock that the process holds and whose key pattern is lock, a value of
+	// [Operation.Lock].
 	Release(lock string) error
 }
 
-// A Session is one connection to a database. It must be comparable.
+// A Session is one connection of a process to a database. The engine uses sessions as map keys, so
+// the dynamic type must be comparable.
 type Session interface {
-	// IsBlocked reports whether it waits for a lock.
+	// IsBlocked reports whether the session's current statement is waiting for a lock.
 	IsBlocked() (bool, error)
 }
 
-// A Delivery is a message that the test sends.
+// A Delivery is a message that the test sends to the service through a broker.
 type Delivery struct {
-	// Topic says where it is sent, in the form in which a publish would.
+	// Topic is the message's destination, in the same form as [Message.Topic].
 	Topic string
-	// Log names the sequence that the message joins, if an acknowledgement also covers the earlier
-	// messages in it. Messages with the same Log and Key, unless that is empty, reach one consumer in order.
-	Log, Key string
-	Body     string
-	// Missing says what the process must do before it can be sent, as the end of "the program does not ...", or returns "".
+
+	// Log names the ordered log that the message is appended to, such as a Kafka topic. It is set
+	// only if acknowledging a message also acknowledges all earlier messages in the log.
+	Log string
+
+	// Key is the message's partition key. Messages with the same Log and the same non-empty Key are
+	// delivered to one consumer, in order.
+	Key string
+
+	// Body is the message's payload.
+	Body string
+
+	// Missing says what the process must do before the message can be sent, such as "read the topic
+	// orders". The text completes the sentence "the program does not ...". It is "" if the process
+	// is ready.
 	Missing func() (string, error)
-	// Try sends it with the given body, unless it finds something else to be missing. The process may have ended.
+
+	// Try sends the message with the given body. If the process turns out not to be ready, Try
+	// sends nothing and returns a text like the result of Missing. Try may be called after the
+	// process has ended.
 	Try func(body string) (missing string, err error)
 }
 
-// Malformed returns a body that no decoder for that of d can read, or "" if d is plain text.
+// Malformed returns a body that the consumer's decoder cannot parse: truncated JSON if d.Body is a
+// JSON object, and invalid bytes if d.Body is binary. It returns "" for any other body, because any
+// text may be valid for the consumer.
 func (d *Delivery) Malformed() string {
 	switch {
 	case strings.HasPrefix(strings.TrimSpace(d.Body), "{"):
@@ -171,29 +252,42 @@ func (d *Delivery) Malformed() string {
 	return ""
 }
 
-// A Host is a process under test.
+// A Host is a process under test, as a package for a backend, such as kafkatest, sees the process.
 type Host interface {
-	// Attach returns the proxy of the process for a product, and its address.
-	// If there is none, it ends the run and returns nil.
+	// Attach returns the process's proxy for a backend, and the proxy's address in the form
+	// HOST:PORT. If the proxy cannot be started, Attach ends the run with an error and returns a
+	// nil Client.
 	Attach(*Backend) (Client, string)
-	// Send returns when d has been sent.
+
+	// Send waits until the process is ready for d, and then sends d to the broker. It does not wait
+	// for the process to handle the message.
 	Send(d Delivery) error
-	// State returns the value with the given name, which all processes of the run share. The first call creates it.
-	// What read returns is a part of the result, unless that function is nil.
+
+	// State returns the named value that all processes of the run share. The first call for a name
+	// calls create to make the value. If create also returns a read function, the result of read
+	// becomes a part of the run's final state.
 	State(name string, create func() (value any, read func() (any, error))) any
-	// IsWord reports whether a part of a path or a key is the same for each entity, and in each run.
+
+	// IsWord reports whether a segment of a URL path or a Redis key is a fixed word, such as
+	// "orders", rather than a value that differs between entities or runs, such as an ID.
 	IsWord(text string) bool
-	// Refuse ends the run, since the test is at fault.
+
+	// Refuse ends the run with the error message why. It is for a mistake in the test, not in the
+	// service.
 	Refuse(why string)
 }
 
-// A Handle is embedded in a process. It gives the modules access to it, without an exported method.
-type Handle struct{ host Host }
+// A Handle is embedded in deliverytest.Process. It lets the packages for backends get the process's
+// [Host] through [HostOf], without adding an exported method to the public type.
+type Handle struct {
+	// host is the engine's implementation of the process.
+	host Host
+}
 
-// NewHandle returns the handle for h.
+// NewHandle returns a [Handle] from which [HostOf] gets h.
 func NewHandle(h Host) Handle { return Handle{h} }
 
 func (h Handle) get() Host { return h.host }
 
-// HostOf returns the host of the [Handle] that process embeds.
+// HostOf returns the [Host] of a process, such as a *deliverytest.Process, that embeds a [Handle].
 func HostOf(process interface{ get() Host }) Host { return process.get() }

@@ -13,7 +13,9 @@ import (
 	"time"
 )
 
-// certificate is the one that a closed program accepts for each name. Its key never leaves the memory of the test.
+// certificate returns the self-signed TLS certificate that the proxies present. A program in the
+// sandbox accepts the certificate for any host name. The private key is generated on first use, and
+// never leaves the memory of the test process.
 var certificate = sync.OnceValue(func() tls.Certificate {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
@@ -31,10 +33,12 @@ var certificate = sync.OnceValue(func() tls.Certificate {
 	return tls.Certificate{Certificate: [][]byte{der}, PrivateKey: key}
 })
 
-// Fingerprint returns the checksum of the certificate that [EndTLS] presents.
+// Fingerprint returns the SHA-256 checksum of the certificate that [EndTLS] presents. A program in
+// the sandbox recognizes the certificate by this checksum.
 func Fingerprint() [32]byte { return sha256.Sum256(certificate().Certificate[0]) }
 
-// EndTLS returns the plain side of a connection on which a closed program begins TLS.
+// EndTLS terminates TLS on conn, on which a program in the sandbox has begun a TLS handshake. It
+// returns the connection from which the proxy reads plain text.
 func EndTLS(conn net.Conn) net.Conn {
 	return tls.Server(conn, &tls.Config{Certificates: []tls.Certificate{certificate()}, SessionTicketsDisabled: true})
 }

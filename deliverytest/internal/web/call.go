@@ -21,24 +21,35 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/words"
 )
 
-// This file describes a request as a step.
+// This file describes an HTTP request as an operation, and finds the secrets and the idempotency
+// key in the request.
 
 var (
+	// number matches a short decimal number, such as an amount or a page number.
 	number = regexp.MustCompile(`^-?\d{1,10}(?:\.\d+)?$`)
-	// oauthGrant matches the values of grant_type in a request for an access token.
+
+	// oauthGrant matches the values of the parameter grant_type in an OAuth request for an access
+	// token.
 	oauthGrant = regexp.MustCompile(`^(?:client_credentials|password|refresh_token|authorization_code|urn:.*)$`)
 )
 
-// A host describes the requests to one.
+// A host is the [op.Server] for one stubbed HTTP API. It describes the requests to the API as
+// operations.
 type host struct {
+	// name is the API's address, in the form HOST or HOST:PORT.
 	name string
-	// isWord is that of [op.Host].
+
+	// isWord reports whether a segment of a path is a fixed word rather than an ID, as
+	// [op.Host.IsWord] does.
 	isWord func(string) bool
 }
 
-// describe returns the step for a request, and its idempotency key, if it has one.
+// describe returns the operation for the request r with the given body, and the request's
+// idempotency key, or "" if the request has none.
 //
-// Its name has "ID" for each part of the path that is no word. Those parts, the query and the body are its message.
+// In the operation's name, "ID" replaces each segment of the path that is not a fixed word, as in
+// "GET pay.example/charges/ID". The replaced segments, the query and the body go into the
+// operation's HTTP field.
 func (h host) describe(r *http.Request, body []byte) (o op.Operation, key string) {
 	d := description{host: h, fields: map[string]string{}}
 	for name, values := range r.Header {
@@ -58,7 +69,7 @@ func (h host) describe(r *http.Request, body []byte) (o op.Operation, key string
 	for name, values := range query {
 		d.inspectOuter(name, values[0])
 		if words.PresignParam.MatchString(name) || words.VolatileSecret.MatchString(name) {
-			delete(query, name) // it is no part of the resource
+			delete(query, name) // A signature or a token does not identify the resource.
 		}
 		if !words.PresignParam.MatchString(name) {
 			d.addField("(query)."+name, strings.Join(values, ","))
@@ -66,7 +77,7 @@ func (h host) describe(r *http.Request, body []byte) (o op.Operation, key string
 	}
 	body = decode(r.Header, body)
 	var outer map[string]any
-	json.Unmarshal(body, &outer) // any other body has no key
+	json.Unmarshal(body, &outer) // Only a JSON object can hold an idempotency key.
 	for name, value := range outer {
 		if text, ok := value.(string); ok {
 			d.inspectOuter(name, text)
@@ -87,16 +98,31 @@ func (h host) describe(r *http.Request, body []byte) (o op.Operation, key string
 	return o, strings.Join(slices.Compact(d.keys), " ")
 }
 
-// A description holds what has been found in a request.
+// A description collects the parameters, idempotency keys and secrets that are found in one HTTP
+// request.
 type description struct {
 	host
-	fields                  map[string]string
-	keys, secrets, volatile []string
-	// isForToken is set for a request of OAuth for an access token.
+
+	// fields holds the variable parts of the URL, under keys such as "(path).2" and "(query).page".
+	fields map[string]string
+
+	// keys holds the request's idempotency keys.
+	keys []string
+
+	// secrets holds the values in the request that may be secret.
+	secrets []string
+
+	// volatile holds the secrets that may differ between two runs, such as access tokens.
+	volatile []string
+
+	// isForToken is true for an OAuth request for an access token. Such a request counts as a read,
+	// although its method is POST.
 	isForToken bool
 }
 
-// inspectOuter looks at a header, a parameter, or an outer field of the body. A key further down is that of something else.
+// inspectOuter checks whether a header, a query parameter or a top-level field of the body is an
+// idempotency key, an OAuth grant type or a secret. Nested fields are not passed to inspectOuter,
+// because a nested idempotency key belongs to something other than the request.
 func (d *description) inspectOuter(name, value string) {
 	if words.IdempotencyKey.MatchString(name) && value != "" {
 		d.keys = append(d.keys, value)
@@ -105,7 +131,8 @@ func (d *description) inspectOuter(name, value string) {
 	d.inspect(name, value)
 }
 
-// inspect notes a value that is named like a secret. An amount of tokens is none.
+// inspect records value as a secret if name is typical of a secret, such as "password". A number
+// under a name such as "token_amount" is a quantity, and is not recorded.
 func (d *description) inspect(name, value string) {
 	isVolatile := words.VolatileSecret.MatchString(name)
 	value = strings.TrimRight(value, " ")
@@ -113,14 +140,15 @@ func (d *description) inspect(name, value string) {
 		!state.SecretName.MatchString(name) || isVolatile && number.MatchString(value) {
 		return
 	}
-	value = value[strings.LastIndex(value, " ")+1:] // without a scheme such as Bearer
+	value = value[strings.LastIndex(value, " ")+1:] // Drop a scheme such as "Bearer".
 	d.secrets = append(d.secrets, value)
 	if isVolatile || len(value) < state.ShortestSecret && !number.MatchString(value) {
 		d.volatile = append(d.volatile, value)
 	}
 }
 
-// addField adds a part of the URL. Any that is no word, number or sentence may be a secret, whatever its name.
+// addField records a variable segment of the path, or a query parameter. Whatever its name, the
+// value also counts as a secret, unless the value is a fixed word, a number or a text with spaces.
 func (d *description) addField(name, value string) {
 	d.fields[name] = value
 	if value != "" && !d.isWord(value) && !number.MatchString(value) && !strings.Contains(value, " ") {
@@ -128,7 +156,9 @@ func (d *description) addField(name, value string) {
 	}
 }
 
-// walk inspects the strings in a value of JSON, and the documents and settings in those. All that is below credentials is one.
+// walk looks for secrets in a decoded JSON value, which is the field with the given name. It also
+// looks into strings that hold JSON documents or settings such as "password=x". Every string below
+// a field with a name such as "credentials" counts as a secret.
 func (d *description) walk(name string, value any) {
 	switch value := value.(type) {
 	case string:
@@ -153,7 +183,8 @@ func (d *description) walk(name string, value any) {
 	}
 }
 
-// decode undoes the compression of a body, and returns a form as JSON.
+// decode returns the body of a request in a form that can be compared between runs. It decompresses
+// a gzip body, and converts a URL-encoded or multipart form to a JSON object.
 func decode(header http.Header, body []byte) []byte {
 	if z, err := gzip.NewReader(bytes.NewReader(body)); err == nil && header.Get("Content-Encoding") == "gzip" {
 		body, _ = io.ReadAll(z)
@@ -165,7 +196,8 @@ func decode(header http.Header, body []byte) []byte {
 		if parsed, err := url.ParseQuery(string(body)); err == nil {
 			form = parsed
 		}
-	case strings.HasPrefix(kind, "multipart/"): // its boundary is random
+	case strings.HasPrefix(kind, "multipart/"):
+		// The boundary is random, so the raw body differs between runs.
 		parts := multipart.NewReader(bytes.NewReader(body), parameters["boundary"])
 		for part, err := parts.NextPart(); err == nil; part, err = parts.NextPart() {
 			content, _ := io.ReadAll(part)

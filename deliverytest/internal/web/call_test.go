@@ -19,11 +19,14 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
-// TestDescribe shows each request as it is compared, and after that what may be secret in it.
+// TestDescribe checks the description of HTTP requests. Each expected text shows the request as
+// runs compare it and then, after a semicolon, the values that may be secret.
 func TestDescribe(t *testing.T) {
 	const form, id = "Content-Type: application/x-www-form-urlencoded", "0b9e1c52-7a41-4c8e-9d3f-5b6a7c8d9e0f"
 	words := source.NewIndex(".")
-	isWord := func(text string) bool { return text != "vlnaunotzjdr" && words.IsWord(text) } // this file puts it into the binary
+	// The random ID is a literal in this file, so the index would find the ID in the test binary
+	// and take it for a word.
+	isWord := func(text string) bool { return text != "vlnaunotzjdr" && words.IsWord(text) }
 	for _, c := range []struct{ line, header, body, want string }{
 		{"GET /v1/payment_intents/pi_123", "", "", "reads GET h/v1/payment_intents/ID; pi_123"},
 		{"POST /2010-04-01/Accounts/AC12/Messages.json", "", "", `POST h/ID/Accounts/ID/Messages.json {"(path).1": "2010-04-01", "(path).3": "AC12"}; 2010-04-01 AC12`},

@@ -1,8 +1,11 @@
-// Package web serves the HTTP requests of the code under test, and makes steps of them.
+// Package web is the proxy for stubbed HTTP APIs. It describes the HTTP requests of the code under
+// test as operations, and passes the requests to the test's handler.
 //
-// A request that only reads is one step. One that writes is two: the call, which can be refused, and
-// its answer, which can be lost after the effect. Each connection carries one request, since
-// net/http repeats some by itself if they fail on a used one, and so would differ between runs.
+// A request that only reads is one operation. A request that writes is two operations: the call,
+// which can fail, and the response, which can be lost after the call has taken effect.
+//
+// Each connection carries only one request. On a reused connection, net/http retries some failed
+// requests by itself, and the runs of a test would differ.
 package web
 
 import (
@@ -21,12 +24,14 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
-// NewBackend returns the product for a host, in the form HOST or HOST:PORT. isWord is that of [op.Host].
+// NewBackend returns the backend for the stubbed HTTP API at name, which has the form HOST or
+// HOST:PORT. isWord reports whether a segment of a path is a fixed word, as [op.Host.IsWord] does.
 func NewBackend(name string, isWord func(string) bool) *op.Backend {
 	return &op.Backend{Name: name, IsWeb: true, Open: func() (op.Server, error) { return host{name, isWord}, nil }}
 }
 
-// Handle gives the requests of a process to h. client is the result of [op.Host.Attach] for a product of this package.
+// Handle makes h the handler for the requests that a process sends to a stubbed HTTP API. client is
+// the proxy that [op.Host.Attach] has returned for a backend from [NewBackend].
 func Handle(process op.Host, client op.Client, h http.Handler) {
 	c := client.(*proxy)
 	keys := process.State("keys of "+c.name, func() (any, func() (any, error)) { return new(sync.Map), nil })
@@ -37,34 +42,54 @@ func (h host) Connect(gate op.Gate, _ *net.TCPAddr) op.Client { return &proxy{ho
 
 func (host) Close() error { return nil }
 
-// A proxy serves one process.
+// A proxy is the [op.Client] that serves the requests of one process to one stubbed HTTP API.
 type proxy struct {
 	host
+
+	// gate decides which operations get a fault.
 	gate op.Gate
+
+	// stub holds the test's handler for the API. [Handle] sets it.
 	stub atomic.Pointer[stub]
 }
 
-// A stub is the handler of the test. keys holds a *firstUse for each idempotency key that any process of the run has used.
+// A stub is the test's implementation of an HTTP API.
 type stub struct {
+	// handler is the test's handler for the API's requests.
 	handler http.Handler
-	keys    *sync.Map
+
+	// keys maps the name of a request and an idempotency key, as a [2]string, to a *firstUse. All
+	// processes of the run share the map.
+	keys *sync.Map
 }
 
-// A firstUse is the request that has taken effect with a key, and its answer. That is nil until one has.
+// A firstUse records the first successful request with an idempotency key, so that a later request
+// with the same key gets the same response and has no effect.
 type firstUse struct {
+	// The mutex guards the fields below, and lets only one request with the key run at a time.
 	sync.Mutex
-	fields   string
+
+	// fields holds the first request's parameters, body and resource, to detect a different request
+	// that reuses the key.
+	fields string
+
+	// response is the response to the first successful request. It is nil until a request has
+	// succeeded.
 	response *httptest.ResponseRecorder
 }
 
-// A buffered is a connection of which a reader has taken the start.
+// A buffered is a connection whose first bytes have already been read into a buffer. Its Read
+// method returns the buffered bytes first.
 type buffered struct {
 	net.Conn
+
+	// from is the buffered reader of Conn.
 	from *bufio.Reader
 }
 
 func (b buffered) Read(p []byte) (int, error) { return b.from.Read(p) }
 
+// Serve reads one HTTP/1 request from conn, with or without TLS, and writes the response.
 func (x *proxy) Serve(ctx context.Context, conn net.Conn) {
 	const handshake = 0x16
 	from := bufio.NewReader(conn)
@@ -72,7 +97,7 @@ func (x *proxy) Serve(ctx context.Context, conn net.Conn) {
 		conn = op.EndTLS(buffered{conn, from})
 		from = bufio.NewReader(conn)
 	}
-	if _, err := from.Peek(1); err != nil { // it has only tried whether the port is open
+	if _, err := from.Peek(1); err != nil { // The client has only checked whether the port is open.
 		return
 	}
 	r, err := http.ReadRequest(from)
@@ -105,7 +130,8 @@ func (x *proxy) Serve(ctx context.Context, conn net.Conn) {
 	}
 }
 
-// exchange returns the answer to a request, or nil if the connection is to be cut.
+// exchange asks the gate about a request, carries out the verdicts, and returns the response for
+// the client. It returns nil if the connection must be closed without a response.
 func (x *proxy) exchange(r *http.Request, body []byte) *httptest.ResponseRecorder {
 	o, key := x.describe(r, body)
 	verdict, after := x.gate.Before(o)
@@ -158,6 +184,8 @@ func (x *proxy) mayRespond(verdict op.Verdict, name op.Name) bool {
 	}
 }
 
+// errorResponse returns the response for an injected fault: the status 429 for the verdict
+// Throttle, and 503 for Fail.
 func errorResponse(verdict op.Verdict) *httptest.ResponseRecorder {
 	w := httptest.NewRecorder()
 	status := http.StatusServiceUnavailable
@@ -165,13 +193,17 @@ func errorResponse(verdict op.Verdict) *httptest.ResponseRecorder {
 		status = http.StatusTooManyRequests
 		w.Header().Set("Retry-After", "1")
 	}
-	w.Header().Set("Content-Type", "application/json") // some clients try again only because they cannot read an error
+	// The body is JSON, because some clients retry a request only because they cannot parse its
+	// error.
+	w.Header().Set("Content-Type", "application/json")
 	w.WriteHeader(status)
 	fmt.Fprintf(w, `{"error": {"message": %q}, "message": %[1]q}`, op.InjectedFailure)
 	return w
 }
 
-// apply passes a request to the handler, unless an earlier one with its key has taken effect.
+// apply passes a request to the test's handler, and returns the handler's response with a summary
+// for the gate. If an earlier request with the same idempotency key has succeeded, apply returns
+// the earlier response and does not call the handler.
 func (x *proxy) apply(o op.Operation, key string, r *http.Request, body []byte) (w *httptest.ResponseRecorder, response op.Response) {
 	p := x.stub.Load()
 	first := new(firstUse)
@@ -197,7 +229,8 @@ func (x *proxy) apply(o op.Operation, key string, r *http.Request, body []byte) 
 	}()
 	r.Body = io.NopCloser(bytes.NewReader(body))
 	p.handler.ServeHTTP(w, r)
-	w.Result() // it keeps the headers, so that later calls only read
+	// The first call of Result caches the response, so that concurrent later calls only read.
+	w.Result()
 	switch hasSucceeded := w.Code < 300 || w.Code == http.StatusFound || w.Code == http.StatusSeeOther; {
 	case !hasSucceeded:
 		response.Remark = fmt.Sprintf("%s answers with the status %d", x.name, w.Code)
