@@ -28,7 +28,7 @@ type exchange struct {
 }
 
 func (c *client) Serve(ctx context.Context, conn net.Conn) {
-	server, err := c.pipeListener.dial()
+	server, err := c.listener.dial()
 	if err != nil {
 		return
 	}

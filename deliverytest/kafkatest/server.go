@@ -22,9 +22,9 @@ const requestTimeout = time.Minute
 
 // A server is the cluster of one run. It has no port, and is reached through pipes.
 type server struct {
-	cluster      *kfake.Cluster
-	pipeListener *pipeListener
-	admin        *kgo.Client
+	cluster  *kfake.Cluster
+	listener *pipeListener
+	admin    *kgo.Client
 
 	mu sync.Mutex
 	// ends holds the offset after the last record of each topic. isFed holds the topics that the test has sent to.
@@ -49,7 +49,7 @@ type position struct {
 
 func open() (op.Server, error) {
 	s := &server{
-		pipeListener:   &pipeListener{conns: make(chan net.Conn), closed: make(chan struct{})},
+		listener:       &pipeListener{conns: make(chan net.Conn), closed: make(chan struct{})},
 		ends:           map[string]int64{},
 		hasTestMessage: map[string]bool{},
 		isStored:       map[position]bool{},
@@ -62,18 +62,18 @@ func open() (op.Server, error) {
 		kfake.NumBrokers(1),
 		kfake.DefaultNumPartitions(1),
 		kfake.GroupMinSessionTimeout(time.Millisecond),
-		kfake.ListenFn(func(string, string) (net.Listener, error) { return s.pipeListener, nil }))
+		kfake.ListenFn(func(string, string) (net.Listener, error) { return s.listener, nil }))
 	if err != nil {
 		return nil, fmt.Errorf("starting kfake: %w", err)
 	}
 	s.admin, err = kgo.NewClient(
-		kgo.SeedBrokers(s.pipeListener.Addr().String()),
+		kgo.SeedBrokers(s.listener.Addr().String()),
 		kgo.DisableClientMetrics(),
 		kgo.DisableIdempotentWrite(),
 		kgo.MetadataMinAge(10*time.Millisecond),
 		kgo.ProducerLinger(0),
 		kgo.ProduceRequestTimeout(requestTimeout),
-		kgo.Dialer(func(context.Context, string, string) (net.Conn, error) { return s.pipeListener.dial() }))
+		kgo.Dialer(func(context.Context, string, string) (net.Conn, error) { return s.listener.dial() }))
 	if err != nil {
 		s.cluster.Close()
 		return nil, err
@@ -144,29 +144,29 @@ type pipeListener struct {
 	once   sync.Once
 }
 
-func (d *pipeListener) dial() (net.Conn, error) {
+func (l *pipeListener) dial() (net.Conn, error) {
 	near, far := net.Pipe()
 	select {
-	case d.conns <- far:
+	case l.conns <- far:
 		return near, nil
-	case <-d.closed:
+	case <-l.closed:
 		return nil, net.ErrClosed
 	}
 }
 
-func (d *pipeListener) Accept() (net.Conn, error) {
+func (l *pipeListener) Accept() (net.Conn, error) {
 	select {
-	case conn := <-d.conns:
+	case conn := <-l.conns:
 		return conn, nil
-	case <-d.closed:
+	case <-l.closed:
 		return nil, net.ErrClosed
 	}
 }
 
-func (d *pipeListener) Close() error {
-	d.once.Do(func() { close(d.closed) })
+func (l *pipeListener) Close() error {
+	l.once.Do(func() { close(l.closed) })
 	return nil
 }
 
 // Addr is never dialed: the proxies replace it by their own.
-func (d *pipeListener) Addr() net.Addr { return &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1), Port: 1} }
+func (l *pipeListener) Addr() net.Addr { return &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1), Port: 1} }
