@@ -16,23 +16,42 @@ import (
 
 var _ op.Consumer = (*client)(nil)
 
-// A client is what one process has done on a server.
+// A client is the Kafka proxy for one process. It records what the process consumes, and which
+// consumer groups the process has joined.
 type client struct {
 	*server
+
+	// gate decides which of the process's operations get a fault.
 	gate op.Gate
+
+	// addr is the address of the proxy, which replaces the broker's address in responses.
 	addr *net.TCPAddr
 
 	// The fields below are guarded by server.mu.
 
-	// fetched holds the offset that it has last asked for in each topic.
+	// fetched holds, for each topic that the process reads, the offset in the process's latest
+	// fetch request.
 	fetched map[string]int64
+
+	// members holds the process's members of consumer groups.
 	members map[member]bool
-	// rebalancing holds the groups that it has yet to join again.
+
+	// rebalancing holds the names of the consumer groups that the process must join again because
+	// of an injected rebalance.
 	rebalancing map[string]bool
 }
 
-// A member is a consumer in a group. A static one is known by its instance.
-type member struct{ group, id, instance string }
+// A member identifies one consumer in a Kafka consumer group.
+type member struct {
+	// group is the name of the consumer group.
+	group string
+
+	// id is the member ID that the broker has assigned. It is empty for a static member.
+	id string
+
+	// instance is the instance ID of a static member. It is empty for a dynamic member.
+	instance string
+}
 
 func (c *client) IsSubscribed() bool {
 	c.mu.Lock()
@@ -50,7 +69,9 @@ func (c *client) UnusedSubscriptions() []string {
 	})
 }
 
-// missing waits until the process reads a topic. A consumer without a group may otherwise start after its message.
+// missing says what the process must do before the test can send a message to topic, as
+// [op.Delivery.Missing] does. The process must be reading the topic already, because a consumer
+// without a group may start at the newest offset and would skip an earlier message.
 func (c *client) missing(topic string) (string, error) {
 	if topic == "" {
 		return "", errors.New("the Message has no Topic")
@@ -67,6 +88,7 @@ func (c *client) missing(topic string) (string, error) {
 	return "", nil
 }
 
+// send produces the test's message m with the given body, and records the new end of the topic.
 func (c *client) send(m Message, body string) error {
 	record := &kgo.Record{Topic: m.Topic, Value: []byte(body)}
 	if m.Key != "" {
@@ -86,7 +108,9 @@ func (c *client) send(m Message, body string) error {
 	return nil
 }
 
-// Unacknowledged looks at the messages of the test, and at those that the service sends to itself.
+// Unacknowledged implements [op.Consumer]. It checks that the process has committed or read each
+// topic to its end, which covers the test's messages and the messages that the service sends to
+// itself.
 func (c *client) Unacknowledged() (string, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -99,8 +123,10 @@ func (c *client) Unacknowledged() (string, error) {
 			hasGroup = hasGroup || s.topic == topic
 		}
 		offset, reads := c.fetched[topic]
-		isAway := !reads && c.hasTestMessage[topic]              // after a restart, it must show that it has nothing to read again
-		isBehind := reads && !hasGroup && offset < c.ends[topic] // without commits, only its fetches show how far it is
+		// A restarted process must fetch the topic again, to show that nothing is left to read.
+		isAway := !reads && c.hasTestMessage[topic]
+		// A consumer without a group commits nothing, so only its fetches show its progress.
+		isBehind := reads && !hasGroup && offset < c.ends[topic]
 		if isAway || isBehind {
 			return "read the topic " + topic + " to its end", nil
 		}
@@ -108,10 +134,12 @@ func (c *client) Unacknowledged() (string, error) {
 	return "", nil
 }
 
-// Expire does nothing, since a consumer keeps its partition as long as it lives.
+// Expire implements [op.Consumer]. It does nothing, because Kafka has no timeout for a message: a
+// consumer keeps its partition for as long as the consumer lives.
 func (c *client) Expire() {}
 
-// Leave takes the members of the process out of their groups, as the end of their sessions would.
+// Leave implements [op.Consumer]. It removes the ended process's members from their consumer
+// groups, as Kafka would do after the session timeout.
 func (c *client) Leave() {
 	c.mu.Lock()
 	members := c.members
@@ -126,6 +154,7 @@ func (c *client) Leave() {
 		if m.instance != "" {
 			request.Members[0].InstanceID = &m.instance
 		}
-		request.RequestWith(ctx, c.admin) // it may have left by itself
+		// The error is ignored, because the member may have left already.
+		request.RequestWith(ctx, c.admin)
 	}
 }

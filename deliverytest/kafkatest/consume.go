@@ -11,8 +11,9 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
-// This file follows the requests of a consumer.
+// This file handles the requests of a consumer: fetches, joins, heartbeats and offset commits.
 
+// noteFetch records the offset that a fetch request asks for in each topic.
 func (c *client) noteFetch(request *kmsg.FetchRequest) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -23,15 +24,18 @@ func (c *client) noteFetch(request *kmsg.FetchRequest) {
 	}
 }
 
-// join records what a group reads, and which of its members belong to this process.
+// join forwards a JoinGroup request, and returns the response. It records which topics the consumer
+// group reads, and that the joining member belongs to this process.
 func (c *client) join(x *exchange, request *kmsg.JoinGroupRequest) ([]byte, error) {
 	var topics []string
 	for _, protocol := range request.Protocols {
 		var metadata kmsg.ConsumerMemberMetadata
-		metadata.ReadFrom(protocol.Metadata) // the topics come first, and each client has its own variant of the rest
+		// The error is ignored. The topics come first in the metadata, and each client library has
+		// its own variant of the remaining fields.
+		metadata.ReadFrom(protocol.Metadata)
 		topics = append(topics, metadata.Topics...)
 	}
-	c.createTopics(topics) // the client finds out what is missing
+	c.createTopics(topics) // If this fails, the broker tells the client which topic is missing.
 	c.mu.Lock()
 	delete(c.rebalancing, request.Group)
 	for _, topic := range topics {
@@ -54,11 +58,16 @@ func (c *client) join(x *exchange, request *kmsg.JoinGroupRequest) ([]byte, erro
 	return x.forward()
 }
 
-// assignMemberID gets the ID for a new member, and returns the answer for its client if it cannot go on to join.
+// assignMemberID gets the member ID for a consumer that joins a group for the first time. If the
+// client must repeat its request with the ID, as from version 4 of JoinGroup on, assignMemberID
+// returns the response for the client. Otherwise it puts the ID into request and returns nil, and
+// the caller goes on with the join.
 //
-// A join waits for the other members, and the process may end meanwhile. Leave must then know the ID, or the group
-// would wait for its timeouts. If two of those end at once, kfake removes a member twice, and refuses all later ones.
-// Before version 4 the ID comes only at the end of the join, so the proxy asks for it in that version.
+// A join waits for the group's other members, and the process may end during the wait.
+// [client.Leave] must then know the member ID, or the group would wait for the member's timeouts.
+// If two of the timeouts end at once, kfake removes the member twice, and rejects all later
+// members. Before version 4, the ID comes only at the end of the join, so the proxy asks for the ID
+// with a request of version 4.
 func (c *client) assignMemberID(x *exchange, request *kmsg.JoinGroupRequest) ([]byte, error) {
 	const asksForID = 4
 	if request.Version >= asksForID {
@@ -75,7 +84,8 @@ func (c *client) assignMemberID(x *exchange, request *kmsg.JoinGroupRequest) ([]
 	}
 	probe := &exchange{ctx: x.ctx, request: &newer, header: slices.Clone(x.header), server: x.server}
 	binary.BigEndian.PutUint16(probe.header[2:], asksForID)
-	_, err := forwardAndEdit(probe, func(r *kmsg.JoinGroupResponse) { request.MemberID = r.MemberID }) // without one, the join gets the same error
+	// If the response has an error instead of an ID, the real join gets the same error.
+	_, err := forwardAndEdit(probe, func(r *kmsg.JoinGroupResponse) { request.MemberID = r.MemberID })
 	return nil, err
 }
 
@@ -89,7 +99,9 @@ func (c *client) Rebalance() {
 	}
 }
 
-// heartbeat is how a member learns of a rebalance. Its next join then causes one in kfake.
+// heartbeat forwards a group member's heartbeat. During an injected rebalance, heartbeat adds the
+// error REBALANCE_IN_PROGRESS to the response. The member then joins again, which causes a real
+// rebalance in kfake.
 func (c *client) heartbeat(x *exchange, request *kmsg.HeartbeatRequest) ([]byte, error) {
 	return forwardAndEdit(x, func(r *kmsg.HeartbeatResponse) {
 		c.mu.Lock()
@@ -100,8 +112,9 @@ func (c *client) heartbeat(x *exchange, request *kmsg.HeartbeatRequest) ([]byte,
 	})
 }
 
-// startAtFirst makes a new group look like one that has run before. Otherwise a client
-// that starts at the newest offset by default would skip a message after its first crash.
+// startAtFirst changes an OffsetFetch response so that a consumer group without a committed offset
+// starts at offset 0, like a group that has run before. Otherwise a client that starts at the
+// newest offset by default would skip a message after its first crash.
 func startAtFirst(r *kmsg.OffsetFetchResponse) {
 	for _, t := range r.Topics {
 		for i := range t.Partitions {
@@ -117,7 +130,9 @@ func startAtFirst(r *kmsg.OffsetFetchResponse) {
 	}
 }
 
-// commit treats a commit as an acknowledgement for each topic in which it passes a message.
+// commit forwards an OffsetCommit request, and records the committed offsets. If the request moves
+// an offset past a message, commit first asks the gate about an acknowledgement: once for all
+// topics with messages from the test, and once for each other topic.
 func (c *client) commit(x *exchange, request *kmsg.OffsetCommitRequest) ([]byte, error) {
 	offsets := map[string]int64{}
 	var own []string

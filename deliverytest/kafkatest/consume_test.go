@@ -22,7 +22,9 @@ func openServer(t *testing.T) op.Server {
 	return s
 }
 
-// TestCrashWhileJoining ends a process whose second member waits for the first to join again, as those of kafka-go do.
+// TestCrashWhileJoining checks that a consumer group does not wait for the members of a crashed
+// process. The process ends while its second member waits for its first member to rejoin, which
+// happens with the readers of kafka-go.
 func TestCrashWhileJoining(t *testing.T) {
 	const timeouts = 30 * time.Second
 	s := openServer(t)

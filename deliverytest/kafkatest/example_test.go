@@ -9,7 +9,7 @@ import (
 )
 
 func Example() {
-	var t *testing.T // that of your test
+	var t *testing.T // the parameter of your test function
 	deliverytest.Service[kafkatest.Message]{
 		Setup: func(db *sql.DB, url string) error {
 			_, err := db.Exec(`CREATE TABLE wallets (id text PRIMARY KEY, cents int); INSERT INTO wallets VALUES ('ann', 0)`)

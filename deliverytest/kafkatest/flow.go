@@ -11,26 +11,37 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
-// This file keeps the records for a topic in StopAt from its consumers.
+// This file implements the test option StopAt, which withholds the service's records for certain
+// topics from the consumers.
 //
-// They go to a twin of the topic, which no client is shown. So kfake still checks the sequence
-// numbers of an idempotent producer, and the topic itself holds only the messages of the test.
+// The records go to a twin of the topic, a hidden topic that no client is shown. That way kfake
+// still checks the sequence numbers of an idempotent producer, and the real topic holds only the
+// test's messages.
 
+// twinPrefix starts the name of each twin topic. A twin is a hidden topic that gets the service's
+// records for a topic in StopAt.
 const twinPrefix = "deliverytest_stopped_"
 
+// isTwin reports whether t is a hidden topic that holds the withheld records of a topic in StopAt.
 func isTwin(t kmsg.MetadataResponseTopic) bool {
 	return t.Topic != nil && strings.HasPrefix(*t.Topic, twinPrefix)
 }
 
-// A topicRef names a topic as a request or an answer does, which has either of these.
+// A topicRef identifies a topic as a request or a response does: by its name in older versions of
+// the protocol, and by its ID in newer versions.
 type topicRef struct {
+	// name is the topic's name, or "" if the ID is used.
 	name string
-	id   [16]byte
+
+	// id is the topic's UUID, or zero if the name is used.
+	id [16]byte
 }
 
-// twinOf returns the twin of a topic, which it creates if it must.
+// twinOf returns the name and the ID of the hidden topic that gets the withheld records of topic.
+// It creates the hidden topic if necessary.
 func (s *server) twinOf(topic string) (topicRef, error) {
-	name := fmt.Sprintf("%s%x", twinPrefix, sha256.Sum256([]byte(topic))) // the topic may have the longest name that is allowed
+	// The name has a hash, because the topic's own name may be too long to take a prefix.
+	name := fmt.Sprintf("%s%x", twinPrefix, sha256.Sum256([]byte(topic)))
 	if err := s.createTopics([]string{name}); err != nil {
 		return topicRef{}, err
 	}
@@ -45,7 +56,8 @@ func (s *server) twinOf(topic string) (topicRef, error) {
 	return topicRef{name, response.Topics[0].TopicID}, nil
 }
 
-// divert readdresses the stopped publishes of a request. It returns the function that undoes that in the answer.
+// divert changes a produce request so that the records for topics in StopAt go to hidden twin
+// topics. It returns a function that puts the original topics back into the response.
 func (c *client) divert(request *kmsg.ProduceRequest, publishes []*publish) (restore func(*kmsg.ProduceResponse), err error) {
 	isStopped := map[string]bool{}
 	for _, p := range publishes {

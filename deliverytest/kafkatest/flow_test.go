@@ -14,10 +14,17 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
-// A stopper is a gate that stops the topic tasks, and keeps the first answer from its client. It counts what is stored.
+// A stopper is a gate that has the topic "tasks" in StopAt, and withholds the first response from
+// the client.
 type stopper struct {
 	op.Gate
-	responses, stored atomic.Int32
+
+	// responses counts the responses that the proxy has reported, one for each record of each
+	// attempt.
+	responses atomic.Int32
+
+	// stored counts the records that the broker has stored.
+	stored atomic.Int32
 }
 
 func (*stopper) StopsAt(topic string) bool { return topic == "tasks" }
@@ -34,7 +41,8 @@ func (g *stopper) Before(op.Operation) (op.Verdict, op.After) {
 	}
 }
 
-// TestStoppedRecords has an idempotent producer send requests with two topics, and repeat the first.
+// TestStoppedRecords checks that StopAt works with an idempotent producer. The producer sends
+// requests that mix a stopped topic with another topic, and must retry its first request.
 func TestStoppedRecords(t *testing.T) {
 	ctx, cancel := context.WithTimeout(context.Background(), requestTimeout)
 	defer cancel()

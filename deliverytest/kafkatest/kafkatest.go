@@ -1,6 +1,7 @@
 // Package kafkatest gives the tests of [deliverytest] a Kafka broker.
 //
-// In Start, pass [Addr] to the code under test. If that is a program which consumes, return [Sender]:
+// In Start, pass [Addr] to the code under test. If the code is a program that consumes messages,
+// return [Sender] as the handler:
 //
 //	Start: func(p *deliverytest.Process) (deliverytest.Handler[kafkatest.Message], error) {
 //		return kafkatest.Sender(p), p.Run(deliverytest.Program{
@@ -9,10 +10,12 @@
 //		})
 //	},
 //
-// Each run has an empty broker of its own, which is kfake, in the process of the test.
-// Each topic has one partition, and each group starts at its first message.
+// Each run has its own empty broker. The broker is kfake, and runs inside the test process. Each
+// topic has one partition, and each consumer group starts at the topic's first message.
 //
-// In results, a message has its topic, key, headers and body, and an ID if a header is named like id, message-id or event_id.
+// The final state shows a published message with its topic, key, headers and body. A header with a
+// name such as id, message-id or event_id is shown as the message's ID.
+//
 // TLS, SASL, transactions and the consumer protocol of KIP-848 are not supported.
 package kafkatest
 
@@ -23,12 +26,13 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
+// backend is the Kafka backend. Each run that uses Kafka opens its own in-process cluster.
 var backend = &op.Backend{Name: "Kafka", Port: 9092, Open: open}
 
 // Addr returns the address of the broker for p, in the form 127.0.0.1:PORT. Call it in Start.
 //
-// It creates the given topics. Others are created when a client asks for them,
-// but the Writer of kafka-go does not ask, so list those that it writes to.
+// Addr creates the given topics. Any other topic is created when a client asks for the topic's
+// metadata. The Writer of kafka-go does not ask, so list the topics that a Writer writes to.
 func Addr(p *deliverytest.Process, topics ...string) string {
 	host := op.HostOf(p)
 	c, addr := host.Attach(backend)
@@ -40,13 +44,22 @@ func Addr(p *deliverytest.Process, topics ...string) string {
 	return addr
 }
 
-// A Message is one that the test sends. Body may hold any bytes. Two with the same Topic
-// and Key, unless that is empty, reach one consumer in order, so Messages does not let them race.
+// A Message is a Kafka record that the test sends to the service.
+//
+// Kafka delivers records with the same Topic and the same non-empty Key to one consumer in order,
+// so Service.Messages does not let two such messages race.
 type Message struct {
-	Topic   string
-	Key     string            `json:",omitempty"`
+	// Topic is the topic to which the record is produced.
+	Topic string
+
+	// Key is the record's key. If it is empty, the record has no key.
+	Key string `json:",omitempty"`
+
+	// Headers holds the record's headers.
 	Headers map[string]string `json:",omitempty"`
-	Body    string
+
+	// Body is the record's value. It may hold any bytes.
+	Body string
 }
 
 // Sender returns the handler for a program that consumes from Kafka. Call it in Start.

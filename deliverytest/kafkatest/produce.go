@@ -11,19 +11,32 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
-// This file makes a step of each record in a request. How a client batches them depends on time,
-// but their number does not. A fault at one of them meets the whole request.
+// This file describes each record of a produce request as an operation. How a client batches
+// records into requests depends on timing, but the number of records does not. A fault at one
+// record applies to the whole request.
 
-// A publish is a record of a request.
+// A publish is one record of a produce request.
 type publish struct {
 	op.Message
-	name    op.Name
-	after   op.After
+
+	// name is the name of the record's operation, such as "publish orders".
+	name op.Name
+
+	// after reports the record's outcome to the gate. It is nil until the gate has been asked about
+	// the record.
+	after op.After
+
+	// outcome says whether kfake has stored the record.
 	outcome op.Outcome
-	// isStopped reports whether its topic is in StopAt.
+
+	// isStopped is true if the record's topic is listed in StopAt, so that no consumer may get the
+	// record.
 	isStopped bool
 }
 
+// produce asks the gate about the records of a produce request, and carries out the first verdict
+// other than Pass for the whole request. It returns the response for the client, or nil if the
+// client expects none. After an error, the caller closes the connection.
 func (c *client) produce(x *exchange, request *kmsg.ProduceRequest) ([]byte, error) {
 	publishes, err := c.decode(request)
 	if err != nil {
@@ -31,7 +44,9 @@ func (c *client) produce(x *exchange, request *kmsg.ProduceRequest) ([]byte, err
 		return nil, err
 	}
 	acks := request.Acks
-	risk := map[int16]op.Risk{0: op.Unconfirmed, 1: op.Transient}[acks] // with 1, only the leader has it
+	// With acks=1, only the partition's leader has the record when the client gets the
+	// confirmation.
+	risk := map[int16]op.Risk{0: op.Unconfirmed, 1: op.Transient}[acks]
 	verdict := op.Pass
 	var asked []*publish
 	for _, p := range publishes {
@@ -46,14 +61,15 @@ func (c *client) produce(x *exchange, request *kmsg.ProduceRequest) ([]byte, err
 	var response []byte
 	switch verdict {
 	case op.Pass:
-		if acks == 0 { // the test needs to know when it is stored
+		if acks == 0 { // The proxy needs a confirmation to learn when the record is stored.
 			request.Acks = 1
 		}
 		response, err = c.store(x, request, publishes)
 	case op.Cut:
 		err = net.ErrClosed
 	case op.Fail:
-		response = fakeResponse(x, request, kerr.UnknownServerError.Code) // no client retries this, so it reaches the service
+		// No client library retries after this error, so the service sees the error.
+		response = fakeResponse(x, request, kerr.UnknownServerError.Code)
 	case op.Lose, op.Misroute:
 		response = fakeResponse(x, request, 0)
 	default:
@@ -76,7 +92,8 @@ func (c *client) produce(x *exchange, request *kmsg.ProduceRequest) ([]byte, err
 	return response, nil
 }
 
-// store passes a request to kfake, and returns the answer.
+// store forwards a produce request to kfake, sets the outcome of each publish, and returns the
+// response for the client.
 func (c *client) store(x *exchange, request *kmsg.ProduceRequest, publishes []*publish) ([]byte, error) {
 	restore, err := c.divert(request, publishes)
 	if err != nil {
@@ -89,6 +106,7 @@ func (c *client) store(x *exchange, request *kmsg.ProduceRequest, publishes []*p
 	})
 }
 
+// decode returns a publish for each record in a produce request.
 func (c *client) decode(request *kmsg.ProduceRequest) (publishes []*publish, err error) {
 	for _, t := range request.Topics {
 		c.mu.Lock()
@@ -113,7 +131,8 @@ func (c *client) decode(request *kmsg.ProduceRequest) (publishes []*publish, err
 	return publishes, nil
 }
 
-// noteStored sets the outcome of each publish.
+// noteStored sets the outcome of each publish that kfake has stored, according to kfake's response.
+// It also records the new end of each topic.
 func (c *client) noteStored(response *kmsg.ProduceResponse, publishes []*publish) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -125,7 +144,8 @@ func (c *client) noteStored(response *kmsg.ProduceResponse, publishes []*publish
 				if p.Topic != topic || partition.ErrorCode != 0 {
 					continue
 				}
-				// An idempotent producer that tries again is told the offsets of its first attempt.
+				// When an idempotent producer retries a request, kfake stores nothing, and returns
+				// the offsets of the first attempt.
 				if at := (position{topic, offset}); !c.isStored[at] {
 					p.outcome = op.Stored
 					c.isStored[at] = true
@@ -139,7 +159,8 @@ func (c *client) noteStored(response *kmsg.ProduceResponse, publishes []*publish
 	}
 }
 
-// fakeResponse returns an answer with an error code, which may be 0, in place of that of kfake.
+// fakeResponse returns a response to a produce request that kfake has not seen. Each partition in
+// the response has the given error code, where 0 means success.
 func fakeResponse(x *exchange, request *kmsg.ProduceRequest, code int16) []byte {
 	response := request.ResponseKind().(*kmsg.ProduceResponse)
 	for _, t := range request.Topics {

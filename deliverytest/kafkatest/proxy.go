@@ -15,15 +15,24 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
-// This file carries a connection to kfake, one request at a time, as a broker serves them.
-// It changes only what lets a new cluster with one broker stand for one that has run for long.
+// This file proxies a client's connection to kfake. It serves one request at a time, as a real
+// broker does. It edits requests and responses only so that a new cluster with one broker can stand
+// in for a production cluster that has been running for a long time.
 
-// An exchange is a request, and the means to have kfake answer it.
+// An exchange is one request of a client, together with the connection on which the request can be
+// forwarded to kfake.
 type exchange struct {
-	ctx     context.Context
+	// ctx is canceled when the client's process ends.
+	ctx context.Context
+
+	// request is the decoded request. The proxy may edit the request before forwarding it.
 	request kmsg.Request
-	// header holds what precedes the body of the request, after its size.
+
+	// header is the encoded request header, which lies between the frame's size and the request's
+	// body. For an ApiVersions request it also includes the body.
 	header []byte
+
+	// server is the connection to kfake.
 	server net.Conn
 }
 
@@ -60,6 +69,8 @@ func (c *client) Serve(ctx context.Context, conn net.Conn) {
 	}
 }
 
+// readFrame reads one size-prefixed frame of the Kafka protocol, and returns the frame without its
+// size.
 func readFrame(from io.Reader) ([]byte, error) {
 	var size uint32
 	if err := binary.Read(from, binary.BigEndian, &size); err != nil {
@@ -71,6 +82,7 @@ func readFrame(from io.Reader) ([]byte, error) {
 	return op.AppendRead(nil, from, int(size))
 }
 
+// withSize returns frame with its size in front, as the Kafka protocol sends a frame.
 func withSize(frame []byte) []byte {
 	return append(binary.BigEndian.AppendUint32(nil, uint32(len(frame))), frame...)
 }
@@ -97,12 +109,13 @@ func (x *exchange) decodeHeader(frame []byte) error {
 		return errors.New("unknown kind of request")
 	}
 	x.request.SetVersion(r.Int16())
-	r.Int32()          // the correlation ID
-	r.NullableString() // the client's ID
+	r.Int32()          // Skip the correlation ID.
+	r.NullableString() // Skip the client ID.
 	if x.request.IsFlexible() {
-		// kmsg.SkipTags would go on after the end of the frame, for up to 2^32 tags.
+		// Skip the tagged fields. kmsg.SkipTags is not used, because it would loop up to 2^32 times
+		// after the end of a malformed frame.
 		for tags := r.Uvarint(); tags > 0 && r.Ok(); tags-- {
-			r.Uvarint() // the tag's key
+			r.Uvarint() // Skip the tag's key.
 			r.Span(int(r.Uvarint()))
 		}
 	}
@@ -110,7 +123,7 @@ func (x *exchange) decodeHeader(frame []byte) error {
 	return r.Complete()
 }
 
-// send passes on the request as it is now.
+// send encodes x.request, with any edits that the proxy has made, and writes the request to kfake.
 func (x *exchange) send() error {
 	frame := slices.Clip(x.header)
 	if x.request.Key() != kmsg.ApiVersions.Int16() {
@@ -120,7 +133,8 @@ func (x *exchange) send() error {
 	return err
 }
 
-// forward returns the answer of kfake. It stops waiting for that when the process ends.
+// forward sends the request to kfake, and returns kfake's response unchanged. It stops waiting for
+// the response when the client's process ends.
 func (x *exchange) forward() ([]byte, error) {
 	defer context.AfterFunc(x.ctx, func() { x.server.Close() })()
 	if err := x.send(); err != nil {
@@ -129,17 +143,19 @@ func (x *exchange) forward() ([]byte, error) {
 	return readFrame(x.server)
 }
 
-// responseHeader returns what precedes the body of an answer.
+// responseHeader returns the header for the response to x.request: the request's correlation ID
+// and, in a flexible version of the protocol, an empty list of tags.
 func (x *exchange) responseHeader() []byte {
 	header := slices.Clone(x.header[4:8])
 	if x.request.IsFlexible() {
-		header = append(header, 0) // no tags
+		header = append(header, 0) // an empty list of tagged fields
 	}
 	return header
 }
 
-// forwardAndEdit returns the answer of kfake, after f has seen and perhaps changed it. It waits for that
-// even if the process ends, since f may record something that has happened.
+// forwardAndEdit sends the request to kfake, lets f inspect or change the decoded response, and
+// returns the response encoded again. It waits for the response even if the client's process ends,
+// because f may have to record what the request has done.
 func forwardAndEdit[R kmsg.Response](x *exchange, f func(R)) ([]byte, error) {
 	if err := x.send(); err != nil {
 		return nil, err
@@ -157,7 +173,8 @@ func forwardAndEdit[R kmsg.Response](x *exchange, f func(R)) ([]byte, error) {
 	return response.AppendTo(header), nil
 }
 
-// respond returns the frame for the client, or nil if it expects none.
+// respond handles one request of a client, and returns the response frame without its size. It
+// returns nil if the client expects no response. After an error, the caller closes the connection.
 func (c *client) respond(x *exchange) ([]byte, error) {
 	host, port := c.addr.IP.String(), int32(c.addr.Port)
 	switch request := x.request.(type) {
@@ -167,7 +184,8 @@ func (c *client) respond(x *exchange) ([]byte, error) {
 		return c.commit(x, request)
 	case *kmsg.FetchRequest:
 		c.noteFetch(request)
-		request.MinBytes = min(request.MinBytes, 1) // or each message would wait for the end of the request's time
+		// With a larger minimum, each message would be delayed until the fetch request times out.
+		request.MinBytes = min(request.MinBytes, 1)
 	case *kmsg.MetadataRequest:
 		return c.metadata(x, request)
 	case *kmsg.FindCoordinatorRequest:
@@ -209,12 +227,15 @@ func (c *client) respond(x *exchange) ([]byte, error) {
 	return x.forward()
 }
 
+// refuse ends the run because a client has asked for the unsupported feature what. Its results make
+// the caller close the connection.
 func (c *client) refuse(what string) ([]byte, error) {
 	c.gate.Refuse("a client of Kafka asks for " + what + ", which the test does not support")
 	return nil, errors.ErrUnsupported
 }
 
-// metadata creates the topics that a client names, and tells it to come through this proxy.
+// metadata handles a Metadata request. It creates the topics that the request names, and replaces
+// the broker's address in the response, so that the client keeps connecting through this proxy.
 func (c *client) metadata(x *exchange, request *kmsg.MetadataRequest) ([]byte, error) {
 	var names []string
 	for _, t := range request.Topics {
@@ -222,12 +243,14 @@ func (c *client) metadata(x *exchange, request *kmsg.MetadataRequest) ([]byte, e
 			names = append(names, *t.Topic)
 		}
 	}
-	c.createTopics(names) // the answer tells the client what is missing
+	c.createTopics(names) // If this fails, the response tells the client which topic is missing.
 	return forwardAndEdit(x, func(r *kmsg.MetadataResponse) {
 		for i := range r.Brokers {
 			r.Brokers[i].Host, r.Brokers[i].Port = c.addr.IP.String(), int32(c.addr.Port)
 		}
-		r.Topics = slices.DeleteFunc(r.Topics, isTwin) // a consumer may select its topics by a pattern
+		// The twins of the topics in StopAt are hidden, because a consumer may subscribe by a
+		// pattern.
+		r.Topics = slices.DeleteFunc(r.Topics, isTwin)
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		for _, t := range r.Topics {

@@ -36,7 +36,7 @@ func TestProxy(t *testing.T) {
 				return producer.ProduceSync(context.Background(), &kgo.Record{Topic: "t"}).FirstErr()
 			},
 			Count: func(c op.Client, _ string) (int, error) {
-				// The offset of a further record is the number of those before it.
+				// The offset of one more record equals the number of records in the topic.
 				record, err := c.(*client).admin.ProduceSync(context.Background(), &kgo.Record{Topic: "t"}).First()
 				return int(record.Offset), err
 			},
@@ -54,8 +54,8 @@ func TestProxy(t *testing.T) {
 	}
 }
 
-// sampleRequests returns frames that franz-go has encoded, for an old and a new version of several
-// requests.
+// sampleRequests returns request frames that franz-go has encoded, in an old and a new version for
+// each of several types of request.
 func sampleRequests() (frames []string) {
 	topic := "orders"
 	for _, request := range []kmsg.Request{

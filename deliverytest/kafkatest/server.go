@@ -17,36 +17,63 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
-// requestTimeout limits each request of the test itself.
+// requestTimeout limits each request that the test itself sends to kfake.
 const requestTimeout = time.Minute
 
-// A server is the cluster of one run. It has no port, and is reached through pipes.
+// A server is the in-process Kafka cluster of one run. It has no TCP port: the proxies connect to
+// the cluster through in-memory pipes.
 type server struct {
-	cluster  *kfake.Cluster
-	listener *pipeListener
-	admin    *kgo.Client
+	// cluster is the fake Kafka cluster, which has one broker.
+	cluster *kfake.Cluster
 
+	// listener is where the cluster accepts connections.
+	listener *pipeListener
+
+	// admin is the test's own client. It bypasses the proxies, and gets no faults.
+	admin *kgo.Client
+
+	// mu guards the fields below, and the mutable fields of each [client].
 	mu sync.Mutex
-	// ends holds the offset after the last record of each topic. isFed holds the topics that the test has sent to.
-	ends           map[string]int64
+
+	// ends holds, for each topic, the offset that follows the topic's last record.
+	ends map[string]int64
+
+	// hasTestMessage holds the topics to which the test sends messages.
 	hasTestMessage map[string]bool
-	// isStored holds the positions of the records that processes have produced.
+
+	// isStored holds the positions of the records that the processes under test have produced.
 	isStored map[position]bool
-	// commits has an entry for each topic that a group has asked for.
+
+	// commits holds the committed offset for each topic that a consumer group has subscribed to.
+	// The offset is 0 until the first commit.
 	commits map[subscription]int64
-	// topics holds the name for each ID.
+
+	// topics maps the ID of each topic to the topic's name.
 	topics map[[16]byte]string
+
 	// isCreated holds the names of the topics that are known to exist.
 	isCreated map[string]bool
 }
 
-type subscription struct{ group, topic string }
+// A subscription is a consumer group's subscription to one topic.
+type subscription struct {
+	// group is the name of the consumer group.
+	group string
 
+	// topic is the name of the topic that the group reads.
+	topic string
+}
+
+// A position identifies a record in the cluster. Each topic has only one partition.
 type position struct {
-	topic  string
+	// topic is the name of the record's topic.
+	topic string
+
+	// offset is the record's offset in the topic's only partition.
 	offset int64
 }
 
+// open starts an empty in-process Kafka cluster for one run.
 func open() (op.Server, error) {
 	s := &server{
 		listener:       &pipeListener{conns: make(chan net.Conn), closed: make(chan struct{})},
@@ -98,7 +125,7 @@ func (s *server) Close() error {
 	return nil
 }
 
-// createTopics creates those of the topics that do not exist.
+// createTopics creates each of the named topics that does not exist yet, with one partition.
 func (s *server) createTopics(names []string) error {
 	request := kmsg.NewPtrCreateTopicsRequest()
 	s.mu.Lock()
@@ -129,7 +156,8 @@ func (s *server) createTopics(names []string) error {
 	return nil
 }
 
-// nameOf returns the name of a topic, which newer requests give by its ID. The caller holds s.mu.
+// nameOf returns the name of a topic that a request or a response identifies either by name or, in
+// newer versions of the protocol, by ID. The caller must hold s.mu.
 func (s *server) nameOf(name string, id [16]byte) string {
 	if name == "" {
 		return s.topics[id]
@@ -137,13 +165,20 @@ func (s *server) nameOf(name string, id [16]byte) string {
 	return name
 }
 
-// A pipeListener is a listener whose connections are pipes.
+// A pipeListener is a [net.Listener] whose connections are in-memory pipes, so that kfake needs no
+// TCP port.
 type pipeListener struct {
-	conns  chan net.Conn
+	// conns passes the server's end of each new pipe from dial to Accept.
+	conns chan net.Conn
+
+	// closed is closed when the listener is closed.
 	closed chan struct{}
-	once   sync.Once
+
+	// once ensures that the channel closed is closed only once.
+	once sync.Once
 }
 
+// dial makes a new connection to the listener, and returns the client's end of the connection.
 func (l *pipeListener) dial() (net.Conn, error) {
 	near, far := net.Pipe()
 	select {
@@ -168,5 +203,6 @@ func (l *pipeListener) Close() error {
 	return nil
 }
 
-// Addr is never dialed: the proxies replace it by their own.
+// Addr returns a placeholder address. No client dials the address, because each proxy replaces it
+// by the proxy's own address in responses.
 func (l *pipeListener) Addr() net.Addr { return &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1), Port: 1} }

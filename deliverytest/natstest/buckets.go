@@ -13,11 +13,14 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 )
 
-// This file makes the key-value buckets a part of the result. A write to one is a step, but only what it leaves counts.
+// This file adds JetStream's key-value buckets to the final state. A write to a bucket is an
+// operation, but runs are compared only by the values that the bucket holds at the end.
 
+// bucketPrefix starts the subject of each write to a key-value bucket: $KV.BUCKET.KEY.
 const bucketPrefix = "$KV."
 
-// bucketOf returns the start of a subject that names a bucket, such as $KV.sessions, or "".
+// bucketOf returns the part of subject that names a key-value bucket, such as "$KV.sessions" for
+// "$KV.sessions.ann". It returns "" for any other subject.
 func bucketOf(subject string) string {
 	rest, isBucket := strings.CutPrefix(subject, bucketPrefix)
 	if name, _, _ := strings.Cut(rest, "."); isBucket {
@@ -26,7 +29,8 @@ func bucketOf(subject string) string {
 	return ""
 }
 
-// compareBucket adds a bucket to the result, as a state with that name.
+// compareBucket adds the contents of a key-value bucket to the run's final state, under a name such
+// as "$KV.sessions".
 func (c *client) compareBucket(bucket string) {
 	if c.host != nil {
 		c.host.State(bucket, func() (any, func() (any, error)) {
@@ -35,7 +39,8 @@ func (c *client) compareBucket(bucket string) {
 	}
 }
 
-// readBucket returns the value of each key.
+// readBucket returns the current value of each key in the named key-value bucket. A bucket that
+// does not exist counts as empty.
 func (s *server) readBucket(name string) (map[string]any, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), requestTimeout)
 	defer cancel()
@@ -52,16 +57,19 @@ func (s *server) readBucket(name string) (map[string]any, error) {
 	values := map[string]any{}
 	for subject := range info.State.Subjects {
 		switch m, err := stream.GetLastMsgForSubject(ctx, subject); {
-		case errors.Is(err, jetstream.ErrMsgNotFound): // it has just expired
+		case errors.Is(err, jetstream.ErrMsgNotFound): // The key has just expired.
 		case err != nil:
 			return nil, err
-		case m.Header.Get("KV-Operation") == "" && m.Header.Get("Nats-Marker-Reason") == "": // otherwise it is deleted
+		case m.Header.Get("KV-Operation") == "" && m.Header.Get("Nats-Marker-Reason") == "":
+			// A message with either header would mark the key as deleted or expired.
 			values[strings.TrimPrefix(subject, bucketPrefix+name+".")] = valueOf(m.Data)
 		}
 	}
 	return values, nil
 }
 
+// valueOf returns a bucket's value in the form that encodes best as JSON: JSON as it is, other text
+// as a string, and binary data as bytes.
 func valueOf(data []byte) any {
 	switch {
 	case !utf8.Valid(data):
@@ -72,7 +80,9 @@ func valueOf(data []byte) any {
 	return string(data)
 }
 
-// serverFor returns the server that gets a publish, and the connection to it.
+// serverFor returns the server that must get a publish to subject, and this connection's upstream
+// connection to that server. Requests about key-value buckets go to the run's first server, and all
+// other publishes go to the process's own server.
 func (x *connection) serverFor(subject string) (*server, net.Conn) {
 	isBucketAPI := strings.HasPrefix(subject, "$JS.") && strings.Contains(subject, ".KV_")
 	if x.toBuckets != nil && (bucketOf(subject) != "" || isBucketAPI) {
@@ -81,8 +91,9 @@ func (x *connection) serverFor(subject string) (*server, net.Conn) {
 	return x.server, x.upstream
 }
 
-// connectToBuckets gives a client of any but the first server a connection to that too, and returns the function that closes it.
-// It carries the requests about buckets, and the subscriptions for their answers.
+// connectToBuckets opens a second upstream connection, x.toBuckets, if the key-value buckets are on
+// another server than the process's own. The second connection carries the requests about buckets
+// and the subscriptions for their responses. The result closes the second connection.
 func (x *connection) connectToBuckets() (disconnect func(), err error) {
 	if x.cluster.first == x.server {
 		return func() {}, nil
@@ -108,10 +119,12 @@ func (x *connection) connectToBuckets() (disconnect func(), err error) {
 	return func() { x.toBuckets.Close(); <-ended }, nil
 }
 
-// mirror passes on to that connection what prepares for answers.
+// mirror copies a client's CONNECT, UNSUB and inbox subscriptions to the server that has the
+// key-value buckets, so that the client gets the responses of that server too. It does nothing if
+// the buckets are on the process's own server.
 func (x *connection) mirror(pkt packet) {
 	isInboxSub := pkt.verb == "SUB" && len(pkt.args) > 0 && isInboxFilter(pkt.args[0])
 	if x.toBuckets != nil && (pkt.verb == "CONNECT" || pkt.verb == "UNSUB" || isInboxSub) {
-		x.toBuckets.Write(pkt.raw) // the next request fails if this does
+		x.toBuckets.Write(pkt.raw) // If this write fails, the next request about a bucket fails too.
 	}
 }

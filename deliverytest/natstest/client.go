@@ -18,40 +18,76 @@ import (
 
 var _ op.Consumer = (*client)(nil)
 
-// A client is what one process has done on a server.
+// A client is the NATS proxy for one process. It records the process's subscriptions, JetStream
+// consumers and unacknowledged messages.
 type client struct {
 	*server
+
+	// gate decides which of the process's operations get a fault.
 	gate op.Gate
-	// joining sets host and cluster, before the process has the address.
+
+	// joining sets host and cluster once, before the process learns the proxy's address.
 	joining sync.Once
-	host    op.Host
+
+	// host is the process that the proxy serves. It is nil in this package's unit tests.
+	host op.Host
+
+	// cluster is the state that all NATS servers of the run share.
 	cluster *cluster
 
 	// The fields below are guarded by server.mu.
 
-	// pulls holds the consumers that it has asked for messages.
+	// pulls holds the pull consumers from which the process has requested messages.
 	pulls map[consumer]bool
-	// pushes holds the other consumers that it has created or looked up, with the subject to which each delivers.
+
+	// pushes maps each push consumer that the process has created or looked up to the subject to
+	// which the consumer delivers.
 	pushes map[consumer]string
-	// subscriptions holds the subject of each.
+
+	// subscriptions maps each of the process's subscriptions to its subject, which may have
+	// wildcards.
 	subscriptions map[subscription]string
-	// held holds the subjects for the acknowledgements that it has not sent, and may not need to.
+
+	// held holds the acknowledgement subject of each message that the process has received and not
+	// acknowledged. Depending on the consumer's policy, the server may not expect an
+	// acknowledgement.
 	held map[string]bool
-	// undelivered counts the messages that the test has sent to it past any stream, and that are on their way.
+
+	// undelivered counts the test's messages that were published without a stream, and have not
+	// arrived at the process yet.
 	undelivered int
-	// connections counts those that it has made, and creators holds the number of the one that has first created each stream.
+
+	// connections counts the connections that the process has made.
 	connections int
-	creators    map[string]int
-	// cut is the number of its connections at a restart, until a later one has subscribed again.
-	cut     int
+
+	// creators maps the name of each stream to the number of the connection that first asked to
+	// create the stream.
+	creators map[string]int
+
+	// cut is the number of connections that the process had made when the test simulated a restart
+	// of the server. It is reset to 0 when a later connection has restored the subscriptions.
+	cut int
+
+	// hasLeft is true after the process has ended.
 	hasLeft bool
 }
 
-type consumer struct{ stream, name string }
+// A consumer identifies a JetStream consumer.
+type consumer struct {
+	// stream is the name of the stream that the consumer reads.
+	stream string
 
+	// name is the consumer's name, which is unique within the stream.
+	name string
+}
+
+// A subscription identifies a core NATS subscription of a process.
 type subscription struct {
+	// conn is the connection on which the process has subscribed.
 	conn *connection
-	id   string
+
+	// id is the subscription ID that the client has chosen, which is unique within the connection.
+	id string
 }
 
 func (c *client) IsSubscribed() bool {
@@ -61,13 +97,15 @@ func (c *client) IsSubscribed() bool {
 	return len(c.consumers()) > 0 || slices.ContainsFunc(slices.Collect(maps.Values(c.subscriptions)), isOwn)
 }
 
-// The callers of the next two methods hold c.mu.
-
+// listensTo reports whether one of the process's subscriptions matches subject. The caller must
+// hold c.mu.
 func (c *client) listensTo(subject string) bool {
 	return matches(subject, slices.Collect(maps.Values(c.subscriptions))...)
 }
 
-// consumers returns those whose messages the process takes.
+// consumers returns the JetStream consumers from which the process gets messages: its pull
+// consumers, and the push consumers to whose delivery subject the process is subscribed. The caller
+// must hold c.mu.
 func (c *client) consumers() []consumer {
 	consumers := slices.Collect(maps.Keys(c.pulls))
 	for name, subject := range c.pushes {
@@ -78,13 +116,17 @@ func (c *client) consumers() []consumer {
 	return consumers
 }
 
-// A reader is the state of one of those consumers, with the subjects of its stream.
+// A reader is the current state of a JetStream consumer, together with the subjects of the
+// consumer's stream.
 type reader struct {
 	*natsd.ConsumerInfo
+
+	// stored holds the subjects that the consumer's stream stores. They may have wildcards.
 	stored []string
 }
 
-// filters returns the subjects that r asks for.
+// filters returns the subjects that the consumer selects: its filter subjects or, if it has none,
+// all subjects of its stream.
 func (r reader) filters() []string {
 	switch {
 	case r.Config.FilterSubject != "":
@@ -95,10 +137,13 @@ func (r reader) filters() []string {
 	return r.stored
 }
 
+// takes reports whether the consumer gets a message that is published to subject.
 func (r reader) takes(subject string) bool {
 	return matches(subject, r.stored...) && matches(subject, r.filters()...)
 }
 
+// readers returns the current state of each JetStream consumer from which the process gets
+// messages. It leaves out consumers that have been deleted.
 func (c *client) readers() (readers []reader, err error) {
 	streams, err := c.streams()
 	if err != nil {
@@ -120,7 +165,8 @@ func (c *client) readers() (readers []reader, err error) {
 	return readers, nil
 }
 
-// missing waits until the process has subscribed to a subject.
+// missing says what the process must do before the test can send a message to subject, such as
+// "subscribe to orders.new", as [op.Delivery.Missing] does. It returns "" if the process is ready.
 func (c *client) missing(subject string) (string, error) {
 	if !natsd.IsValidPublishSubject(subject) {
 		return "", fmt.Errorf("the Subject %q is not valid", subject)
@@ -138,7 +184,9 @@ func (c *client) missing(subject string) (string, error) {
 	return "", err
 }
 
-// send publishes m with the given body, if the process has subscribed to its subject.
+// send publishes the test's message m with the given body, as [op.Delivery.Try] does. It uses
+// JetStream if one of the process's consumers takes the subject or the process has ended, and core
+// NATS otherwise.
 func (c *client) send(m Message, body string) (missing string, err error) {
 	readers, err := c.readers()
 	if err != nil {
@@ -149,7 +197,7 @@ func (c *client) send(m Message, body string) (missing string, err error) {
 		message.Header.Set(name, value)
 	}
 	c.mu.Lock()
-	hasLeft := c.hasLeft // and may have deleted its consumer
+	hasLeft := c.hasLeft // A process that has ended may have deleted its consumer.
 	c.mu.Unlock()
 	if !hasLeft && !slices.ContainsFunc(readers, func(r reader) bool { return r.takes(m.Subject) }) {
 		return c.sendDirectly(message)
@@ -163,7 +211,9 @@ func (c *client) send(m Message, body string) (missing string, err error) {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if !hasLeft { // a new consumer may never get it
+	// After the process has ended, the sequence number is not recorded, because a consumer that is
+	// created later may never get the message.
+	if !hasLeft {
 		c.testSequences[m.Subject] = stored.Sequence
 	} else {
 		c.testSequences[m.Subject] += 0
@@ -171,7 +221,9 @@ func (c *client) send(m Message, body string) (missing string, err error) {
 	return "", nil
 }
 
-// sendDirectly is as send, for a subscriber without a stream.
+// sendDirectly publishes the test's message m with core NATS, for a process that subscribes without
+// a stream. If the process has no matching subscription, sendDirectly publishes nothing, and says
+// what is missing.
 func (c *client) sendDirectly(m *nats.Msg) (missing string, err error) {
 	c.mu.Lock()
 	listens := c.listensTo(m.Subject)
@@ -195,7 +247,8 @@ func (c *client) Unacknowledged() (string, error) {
 	defer c.mu.Unlock()
 	for _, subject := range slices.Sorted(maps.Keys(c.testSequences)) {
 		takes := func(r reader) bool { return r.takes(subject) }
-		// The number of pending messages lags behind the answer to a publish.
+		// The consumer's count of pending messages lags behind the confirmation of a publish, so
+		// the sequence numbers are compared too.
 		isBehind := func(r reader) bool { return r.takes(subject) && r.Delivered.Stream < c.testSequences[subject] }
 		switch {
 		case !slices.ContainsFunc(readers, takes) && !c.listensTo(subject):
@@ -210,7 +263,9 @@ func (c *client) Unacknowledged() (string, error) {
 	return "", nil
 }
 
-// Expire does what the end of AckWait would do. The consumer's limit of deliveries still counts.
+// Expire implements [op.Consumer]. It makes the server redeliver the process's unacknowledged
+// messages now, as the server would after the consumer's AckWait. The redelivery counts toward the
+// consumer's MaxDeliver.
 func (c *client) Expire() {
 	c.mu.Lock()
 	held := c.held
@@ -218,7 +273,8 @@ func (c *client) Expire() {
 	c.mu.Unlock()
 	for subject := range held {
 		c.skip(c.ackWait(subject))
-		c.admin.Publish(subject, []byte("-NAK")) // Unsettled shows if that fails
+		// If this publish fails, Unacknowledged goes on reporting the message.
+		c.admin.Publish(subject, []byte("-NAK"))
 	}
 }
 
@@ -231,7 +287,9 @@ func (c *client) Leave() {
 
 var _ op.Restarter = (*client)(nil)
 
-// Restart deletes each stream that the process has created in the memory of one server.
+// Restart implements [op.Restarter]. It deletes each stream that the service has created with
+// memory storage and only one replica, since a restart of the server loses such a stream. Key-value
+// buckets are kept.
 func (c *client) Restart(own int) (lost string, err error) {
 	streams, err := c.streams()
 	for _, s := range streams {
@@ -247,15 +305,18 @@ func (c *client) Restart(own int) (lost string, err error) {
 	defer c.mu.Unlock()
 	c.cut = c.connections
 	if lost != "" {
-		clear(c.testSequences) // their sequence numbers begin anew
+		clear(c.testSequences) // A stream that is created again starts its sequence numbers at 1.
 	}
 	return lost, err
 }
 
-// limitOf returns the number of deliveries after which the server drops the message with the given subject for its acknowledgement, or 0.
+// limitOf returns the MaxDeliver setting of the consumer that has delivered a message, given the
+// message's acknowledgement subject. That is the number of deliveries after which the server gives
+// up on the message. It returns 0 if there is no limit.
 func (c *client) limitOf(subject string) int {
 	if _, r := parseAckSubject(subject); r != nil {
-		if info, _ := c.describe(consumer{r[streamWord], r[consumerWord]}); info != nil { // Unsettled reports any error
+		// The error is ignored here, because Unacknowledged reports it.
+		if info, _ := c.describe(consumer{r[streamWord], r[consumerWord]}); info != nil {
 			return max(0, info.Config.MaxDeliver)
 		}
 	}

@@ -7,24 +7,34 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
-// A cluster is what the servers of a run share. The second process of a race has a server of its own,
-// but both stand for replicas on the same one, so they must agree on sequence numbers and buckets.
+// A cluster is the state that the NATS servers of one run share.
+//
+// In a race between two processes, each process has a server of its own. The processes stand for
+// two replicas of a service on one server, so both must see the same key-value buckets and
+// consistent sequence numbers.
 type cluster struct {
-	// first is the server that has the buckets.
+	// first is the run's first server, which holds the key-value buckets of all processes.
 	first *server
 
+	// mu guards the fields below.
 	mu sync.Mutex
-	// numbers holds the sequence number that is shown for each message, and last the highest in each stream.
+
+	// numbers holds the stream sequence number that clients are shown for each message.
 	numbers map[identity]uint64
+
+	// isShown holds the sequence numbers that have been shown to a client for some message.
 	isShown map[position]bool
-	last    map[string]uint64
+
+	// last holds, for each stream, the highest sequence number that a client has been shown.
+	last map[string]uint64
 }
 
 func newCluster(first *server) *cluster {
 	return &cluster{first: first, numbers: map[identity]uint64{}, isShown: map[position]bool{}, last: map[string]uint64{}}
 }
 
-// attach returns the client of p, or nil if the run has ended, and its address.
+// attach returns the NATS proxy for p and the proxy's address, and joins the proxy to the run's
+// [cluster]. The proxy is nil if the run has ended.
 func attach(p *deliverytest.Process) (*client, string) {
 	host := op.HostOf(p)
 	attached, addr := host.Attach(backend)

@@ -11,30 +11,52 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 )
 
-// This file makes the test's duplicates and shortened waits look like the redeliveries that they stand for.
+// This file makes the test's duplicate messages look like real redeliveries, and accounts for the
+// waits that the test skips.
 
-// hiddenID stands for the header Nats-Msg-Id on the server, and has the same length. A stream would drop
-// a message with that header, but not a redelivery, and not a copy that comes after its duplicate window.
+// hiddenID replaces the header name Nats-Msg-Id on the server when a stream must not deduplicate a
+// message. That is the case for a duplicate that stands for a redelivery, and for a publish that
+// would come after the stream's duplicate window if the test skipped no wait. Both names have the
+// same length, so the header can be renamed in place.
 const hiddenID = "Test-Msg-Id"
 
-// renameHeader changes a header of o in place.
+// renameHeader renames a header of the message in place. The names from and to must have the same
+// length.
 func (pkt packet) renameHeader(from, to string) {
 	copy(pkt.header, bytes.Replace(pkt.header, []byte("\n"+from+":"), []byte("\n"+to+":"), 1))
 }
 
-// withSubject returns o with another subject in place of one on its line.
+// withSubject returns a copy of pkt in whose raw bytes the subject to replaces the first occurrence
+// of the subject from.
 func (pkt packet) withSubject(from, to string) packet {
 	pkt.raw = bytes.Replace(pkt.raw, []byte(from), []byte(to), 1)
 	return pkt
 }
 
-// A ackSubject is the subject for an acknowledgement, as its words.
+// An ackSubject holds the tokens of a JetStream acknowledgement subject, starting with the stream's
+// name. The server sends such a subject with each delivery, in the form
+// $JS.ACK.STREAM.CONSUMER.COUNT.SEQUENCE and further tokens.
 type ackSubject []string
 
-// These are its words from that of the stream.
-const streamWord, consumerWord, countWord, sequenceWord = 0, 1, 2, 3
+// These constants are the indexes of the tokens in an [ackSubject].
+const (
+	// streamWord is the index of the stream's name in an [ackSubject].
+	streamWord = iota
 
-// parseAckSubject returns nil if the subject has an unknown form. The newer one has a domain and an account before the stream.
+	// consumerWord is the index of the consumer's name in an [ackSubject].
+	consumerWord
+
+	// countWord is the index in an [ackSubject] of the number of times that the message has been
+	// delivered.
+	countWord
+
+	// sequenceWord is the index of the message's stream sequence number in an [ackSubject].
+	sequenceWord
+)
+
+// parseAckSubject splits a JetStream acknowledgement subject into the prefix before the stream's
+// name, and the remaining tokens. The prefix is "$JS.ACK.", followed by a domain and an account in
+// the newer form of the subject. The tokens are nil if the subject has an unknown form.
 func parseAckSubject(subject string) (prefix string, r ackSubject) {
 	words := strings.Split(subject, ".")
 	start := 2
@@ -46,28 +68,51 @@ func parseAckSubject(subject string) (prefix string, r ackSubject) {
 	return strings.Join(words[:start], ".") + ".", words[start:]
 }
 
+// number returns the token with the index word as a number, or 0 if the token is not a number.
 func (r ackSubject) number(word int) uint64 {
 	n, _ := strconv.ParseUint(r[word], 10, 64)
 	return n
 }
 
+// A position is a sequence number in a stream.
 type position struct {
-	stream   string
+	// stream is the name of the stream.
+	stream string
+
+	// sequence is a message's sequence number in the stream.
 	sequence uint64
 }
 
-// A content is a message with an ID that the test has sent.
-type content struct{ subject, id, body string }
+// A content is the data of a message that the test has sent with the header Nats-Msg-Id. A second
+// message with the same content is a duplicate.
+type content struct {
+	// subject is the subject to which the test has published the message.
+	subject string
 
-// An identity is equal for all deliveries of one message. It has either a content, or a server and a sequence number.
+	// id is the value of the header Nats-Msg-Id.
+	id string
+
+	// body is the message's payload.
+	body string
+}
+
+// An identity is a map key that is equal for all deliveries of one message. A message that the test
+// has sent with an ID is identified by its stream and content, so that its duplicates have the same
+// identity. Any other message is identified by its server and position.
 type identity struct {
 	position
-	server  *server
+
+	// server is the server that stores the message. It is nil if content is set.
+	server *server
+
+	// content is set for a message that the test has sent with an ID.
 	content content
 }
 
-// shownAckSubject returns the subject that the client gets for the acknowledgement of o. A duplicate has the sequence number
-// of its first delivery, and different messages have different ones. The revisions of a bucket stay as they are.
+// shownAckSubject returns the acknowledgement subject that the client gets for the delivery pkt, in
+// place of the server's subject. Clients read the stream sequence number from that subject. A
+// duplicate is shown the sequence number of its first delivery, and different messages are shown
+// different numbers. The revision numbers of key-value buckets are not changed.
 func (c *client) shownAckSubject(pkt packet, subject string) string {
 	prefix, r := parseAckSubject(subject)
 	if r == nil || strings.HasPrefix(pkt.args[0], "$") {
@@ -90,7 +135,9 @@ func (c *client) shownAckSubject(pkt packet, subject string) string {
 	return shown
 }
 
-// number returns the sequence number to show for a message that is stored at a position.
+// number returns the sequence number that clients are shown for the message who, which is stored at
+// the position at. The result is the real sequence number, unless that number has been shown for
+// another message, or the message has been shown another number before.
 func (c *cluster) number(who identity, at position) uint64 {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -105,10 +152,18 @@ func (c *cluster) number(who identity, at position) uint64 {
 	return c.numbers[who]
 }
 
-// A streamID is the ID of a message in a stream.
-type streamID struct{ stream, id string }
+// A streamID is a deduplication ID within one stream.
+type streamID struct {
+	// stream is the name of the stream.
+	stream string
 
-// remember records that a stream is sent an ID, and reports whether it would have forgotten an earlier message with that.
+	// id is the value of a message's header Nats-Msg-Id.
+	id string
+}
+
+// remember records that a message with the deduplication ID id is published to a stream whose
+// duplicate window is window. It reports whether the stream has seen the ID before, but would have
+// forgotten the ID during a wait that the test has skipped.
 func (s *server) remember(id streamID, window time.Duration) (isForgotten bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -117,7 +172,8 @@ func (s *server) remember(id streamID, window time.Duration) (isForgotten bool) 
 	return isKnown && left == 0
 }
 
-// skip records that the test has cut a wait short. The duplicate windows that are no longer than that have ended.
+// skip records that the test has skipped a wait of the given length. Each duplicate window that is
+// not longer than the wait counts as over.
 func (s *server) skip(wait time.Duration) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -128,13 +184,16 @@ func (s *server) skip(wait time.Duration) {
 	}
 }
 
-// ackWait returns how long the server would wait for an acknowledgement with the given subject.
+// ackWait returns how long the server would wait for the acknowledgement of a delivery before it
+// delivers the message again, given the delivery's acknowledgement subject. It returns 0 if the
+// consumer is unknown.
 func (s *server) ackWait(subject string) time.Duration {
 	_, r := parseAckSubject(subject)
 	if r == nil {
 		return 0
 	}
-	info, _ := s.describe(consumer{r[streamWord], r[consumerWord]}) // Unsettled reports any error
+	// The error is ignored here, because Unacknowledged reports it.
+	info, _ := s.describe(consumer{r[streamWord], r[consumerWord]})
 	if info == nil {
 		return 0
 	}
@@ -144,7 +203,9 @@ func (s *server) ackWait(subject string) time.Duration {
 	return info.Config.AckWait
 }
 
-// hideID lets a stream take m even if it is a duplicate, which then stands for a redelivery to the given readers.
+// hideID renames the header Nats-Msg-Id of the test's message m, so that the stream stores m even
+// if m is a duplicate. A duplicate stands for a redelivery, so hideID also records that the AckWait
+// of the first matching consumer in readers has passed.
 func (c *client) hideID(m *nats.Msg, readers []reader) {
 	sent := content{m.Subject, m.Header.Get(jetstream.MsgIDHeader), string(m.Data)}
 	c.mu.Lock()

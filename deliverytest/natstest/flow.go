@@ -14,16 +14,24 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
-// This file keeps the publishes to a subject in StopAt from the server, and answers them as its stream would.
-// A stream cannot hide a message from its consumers, and a delivery that the proxy drops would upset their counts.
+// This file implements the test option StopAt. The proxy does not forward a publish to a subject in
+// StopAt, and confirms the publish itself, as the stream would.
+//
+// The message cannot go to the server, because a stream cannot hide a message from its consumers,
+// and dropping the deliveries in the proxy would falsify the consumers' counts.
 
-// A flow holds what a server needs for that. It is guarded by server.mu.
+// A flow holds what a server needs to confirm the publishes that the test option StopAt withholds
+// from a stream. It is guarded by server.mu.
 type flow struct {
-	// stopped counts the messages that each stream has not got.
+	// stopped holds, for each stream, the number of messages that were withheld from the stream.
 	stopped map[string]uint64
-	// firsts holds the message that has taken each ID. A stream drops a later one, whatever its subject.
+
+	// firsts holds the first message with each deduplication ID. A stream drops a later message
+	// with the same ID, whatever its subject is.
 	firsts map[streamID]first
-	// isSelfSubscribed holds the subjects that a process has published to while it had a subscription for them.
+
+	// isSelfSubscribed is true for each subject to which a process has published while the process
+	// was subscribed to the subject.
 	isSelfSubscribed map[string]bool
 }
 
@@ -31,14 +39,22 @@ func newFlow() flow {
 	return flow{stopped: map[string]uint64{}, firsts: map[streamID]first{}, isSelfSubscribed: map[string]bool{}}
 }
 
-// A first is the first message with an ID.
+// A first records the first message that was published to a stream with a certain deduplication ID.
 type first struct {
-	sequence  uint64
-	at        time.Time
+	// sequence is the sequence number in the message's confirmation.
+	sequence uint64
+
+	// at is when the message was published.
+	at time.Time
+
+	// isStopped is true if StopAt has withheld the message, so that the real stream does not know
+	// the ID.
 	isStopped bool
 }
 
-// checkStoppable ends the run if only the stream could tell whether it takes o, which is to be stopped.
+// checkStoppable ends the run and returns an error if the proxy cannot confirm the publish pkt in
+// place of the stream. That is the case if a header such as Nats-Expected-Last-Sequence makes the
+// outcome depend on the stream's contents.
 func (x *connection) checkStoppable(pkt packet) error {
 	for name := range pkt.headers() {
 		if strings.HasPrefix(name, "Nats-Expected-Last-") {
@@ -50,14 +66,18 @@ func (x *connection) checkStoppable(pkt packet) error {
 	return nil
 }
 
-// rejects reports whether a stream refuses o, whatever it holds.
+// rejects reports whether stream rejects the publish pkt regardless of the stream's contents,
+// because pkt expects another stream or is too large.
 func rejects(stream *natsd.StreamDetail, pkt packet) bool {
 	expected := pkt.headers().Get(jetstream.ExpectedStreamHeader)
 	limit := int(stream.Config.MaxMsgSize)
 	return expected != "" && expected != stream.Name || limit > 0 && len(pkt.header)+len(pkt.body) > limit
 }
 
-// pass carries out a publish that meets no fault. stream is nil if none stores it, and it then has no subject for an answer.
+// pass carries out a publish that gets no fault. It forwards pkt to the server, unless the subject
+// is in StopAt (isStopped) or pkt duplicates a withheld message, in which case the proxy sends the
+// confirmation itself. stream is nil if no stream stores the subject, and pkt then has no reply
+// subject.
 func (x *connection) pass(pkt packet, stream *natsd.StreamDetail, isStopped bool) error {
 	switch {
 	case stream == nil && isStopped:
@@ -69,14 +89,16 @@ func (x *connection) pass(pkt packet, stream *natsd.StreamDetail, isStopped bool
 	switch {
 	case isForStream:
 		return x.forward(pkt)
-	case len(pkt.args) == 1: // it wants no answer
+	case len(pkt.args) == 1: // The publish has no reply subject.
 		return nil
 	}
 	response, err := json.Marshal(ack)
 	return errors.Join(err, x.admin.Publish(pkt.args[1], response))
 }
 
-// admit records a message with an ID, which may be empty. It returns the answer, unless the stream is to give that.
+// admit records a publish to stream with the deduplication ID id, which may be empty. isStopped
+// says whether the subject is in StopAt. If isForStream is true, the real stream must get and
+// confirm the message. Otherwise the proxy must send ack as the confirmation.
 func (s *server) admit(stream *natsd.StreamDetail, id string, isStopped bool) (ack jetstream.PubAck, isForStream bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -99,7 +121,7 @@ func (s *server) admit(stream *natsd.StreamDetail, id string, isStopped bool) (a
 var _ op.SelfConsumer = (*client)(nil)
 
 func (c *client) OwnTopics() []string {
-	streams, _ := c.streams() // the run has its error already
+	streams, _ := c.streams() // If this fails, the run has already reported the error.
 	c.mu.Lock()
 	subjects := slices.Collect(maps.Keys(c.published))
 	isSelfSubscribed := maps.Clone(c.isSelfSubscribed)

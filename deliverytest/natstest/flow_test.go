@@ -10,10 +10,14 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
-// A stopper is a gate that stops the subject s.tasks, and passes on each outcome and refusal.
+// A stopper is a gate that has the subject "s.tasks" in StopAt, and injects no fault.
 type stopper struct {
 	recorder
+
+	// outcomes receives the outcome of each publish.
 	outcomes chan op.Outcome
+
+	// refusals receives the argument of each call of Refuse.
 	refusals chan string
 }
 

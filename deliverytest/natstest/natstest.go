@@ -1,6 +1,7 @@
 // Package natstest gives the tests of [deliverytest] a NATS server with JetStream.
 //
-// In Start, pass [URL] to the code under test. If that is a program which consumes, return [Sender]:
+// In Start, pass [URL] to the code under test. If the code is a program that consumes messages,
+// return [Sender] as the handler:
 //
 //	Start: func(p *deliverytest.Process) (deliverytest.Handler[natstest.Message], error) {
 //		return natstest.Sender(p), p.Run(deliverytest.Program{
@@ -9,12 +10,15 @@
 //		})
 //	},
 //
-// Each run has an empty server of its own, in the process of the test. It accepts any
-// credentials. If another service owns a stream, create that in Start, with a client of [URL].
+// Each run has its own empty server, which runs inside the test process and accepts any credentials.
+// If a stream belongs to another service, create the stream in Start, with a client that connects to
+// [URL].
 //
-// In results, a message has its subject as the topic, its headers and its body.
-// Its ID is the header Nats-Msg-Id, or else one that is named like id, message-id or event_id.
-// A write to a key-value bucket is a step, and each bucket is compared as a state with the name $KV.BUCKET.
+// The final state shows a published message with its subject as the topic, and with its headers and
+// body. The message's ID is the header Nats-Msg-Id, or else a header with a name such as id,
+// message-id or event_id. A write to a key-value bucket is an operation, and the contents of each
+// bucket are a part of the final state, under the name $KV.BUCKET.
+//
 // TLS is not supported.
 package natstest
 
@@ -25,6 +29,7 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
+// backend is the NATS backend. Each run that uses NATS opens its own in-process server.
 var backend = &op.Backend{Name: "NATS", Port: 4222, Open: open}
 
 // URL returns the address of the server for p, in the form nats://127.0.0.1:PORT. Call it in Start.
@@ -33,13 +38,20 @@ func URL(p *deliverytest.Process) string {
 	return "nats://" + addr
 }
 
-// A Message is one that the test sends. Body may hold any bytes.
-// A duplicate stands for a redelivery, and so arrives even if it has the header Nats-Msg-Id.
-// It then has the sequence number of the first.
+// A Message is a NATS message that the test sends to the service.
+//
+// When the test sends a message twice, the duplicate stands for a redelivery. The duplicate
+// therefore arrives even if it has the header Nats-Msg-Id, and then has the same sequence number as
+// the first delivery.
 type Message struct {
+	// Subject is the subject to which the message is published. It must have no wildcards.
 	Subject string
+
+	// Headers holds the message's headers.
 	Headers map[string]string `json:",omitempty"`
-	Body    string
+
+	// Body is the message's payload. It may hold any bytes.
+	Body string
 }
 
 // Sender returns the handler for a program that consumes from NATS. Call it in Start.

@@ -19,39 +19,65 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
-// This file carries a connection to the server.
+// This file parses the NATS protocol, and proxies a client's connection to the server.
 
-// A connection is one of a process.
+// A connection is one proxied connection from a process to NATS.
 type connection struct {
 	*client
-	conn, upstream net.Conn
-	// toBuckets leads to the server with the buckets, if that is another.
-	toBuckets net.Conn
-	// number counts from 1 within its process, and pings counts those that it has sent.
-	number, pings int
 
+	// conn is the connection to the process.
+	conn net.Conn
+
+	// upstream is the connection to the process's own server.
+	upstream net.Conn
+
+	// toBuckets is the connection to the server that holds the key-value buckets. It is nil if the
+	// buckets are on the process's own server.
+	toBuckets net.Conn
+
+	// number is 1 for the process's first connection, 2 for its second, and so on.
+	number int
+
+	// pings counts the PING commands that the client has sent on this connection.
+	pings int
+
+	// awaitedMu guards awaited.
 	awaitedMu sync.Mutex
-	// awaited holds the publishes that a stream has yet to answer, by the subject for that answer.
+
+	// awaited holds the publishes that a stream has not confirmed or rejected yet, by their reply
+	// subjects.
 	awaited map[string]pendingPublish
 }
 
-// An packet is a line of the protocol, with the message that follows some.
+// A packet is one command of the NATS protocol, such as PUB or PING, in either direction. It
+// consists of a line and, for a message, the headers and payload that follow the line.
 type packet struct {
+	// raw holds all bytes of the packet, as the proxy forwards them.
 	raw []byte
-	// verb is that of the line, but PUB for HPUB and MSG for HMSG. args lacks the sizes.
-	verb         string
-	args         []string
-	header, body []byte
+
+	// verb is the command's name in upper case. HPUB is recorded as PUB, and HMSG as MSG.
+	verb string
+
+	// args holds the arguments on the line, without the sizes. For a message, the first argument is
+	// the subject.
+	args []string
+
+	// header is the encoded header block of a message. It is a slice of raw.
+	header []byte
+
+	// body is the payload of a message. It is a slice of raw.
+	body []byte
 }
 
-// readPacket reads the next protocol line, and the payload that the line announces. After an
-// error it returns the zero operation.
+// readPacket reads the next line of the NATS protocol, and the payload that the line announces.
+// After an error it returns the zero packet.
 func readPacket(from *bufio.Reader) (packet, error) {
 	line, err := from.ReadBytes('\n')
 	if err != nil {
 		return packet{}, err
 	}
-	// A subject may contain other white space, such as U+00A0.
+	// Only ASCII white space divides arguments. A subject may contain other white space, such as
+	// U+00A0.
 	words := strings.FieldsFunc(string(line), func(r rune) bool { return strings.ContainsRune(" \t\r\n", r) })
 	if len(words) == 0 {
 		return packet{raw: line}, nil
@@ -106,11 +132,13 @@ func (c *client) Serve(_ context.Context, conn net.Conn) {
 		x.carryResponses()
 	}()
 	x.carryRequests()
-	// A stream may still store what it has been sent.
+	// The client has gone, but a stream may still store the client's last publishes. The gate must
+	// learn of their outcomes.
 	for deadline := time.Now().Add(5 * time.Second); x.isAwaiting() && time.Now().Before(deadline); {
 		time.Sleep(time.Millisecond)
 	}
-	// The server closes the connection after an unknown operation, and so after all that it has delivered.
+	// END is no command of NATS, so the server closes the connection when it reads END. By then the
+	// server has handled all earlier commands, and sent all of its deliveries.
 	upstream.SetDeadline(time.Now().Add(5 * time.Second))
 	io.WriteString(upstream, "END\r\n")
 	conn.Close()
@@ -129,6 +157,7 @@ func (c *client) Serve(_ context.Context, conn net.Conn) {
 	}
 }
 
+// isAwaiting reports whether a publish on this connection still waits for the stream's response.
 func (x *connection) isAwaiting() bool {
 	x.awaitedMu.Lock()
 	defer x.awaitedMu.Unlock()
@@ -136,10 +165,17 @@ func (x *connection) isAwaiting() bool {
 }
 
 const (
-	ackPrefix  = "$JS.ACK."
+	// ackPrefix starts the subject to which a client publishes the acknowledgement of a JetStream
+	// message.
+	ackPrefix = "$JS.ACK."
+
+	// pullPrefix starts the subject on which a client requests messages from a pull consumer. The
+	// names of the stream and the consumer follow.
 	pullPrefix = "$JS.API.CONSUMER.MSG.NEXT."
 )
 
+// carryRequests reads the client's commands, and forwards them or passes them to the gate. It
+// returns when the client's connection ends or must be closed.
 func (x *connection) carryRequests() {
 	for from := bufio.NewReader(x.conn); ; {
 		pkt, err := readPacket(from)
@@ -177,8 +213,11 @@ func (x *connection) carryRequests() {
 	}
 }
 
-// follow records who creates a stream, and when a client is back after a restart.
-// One that connects again sends its subscriptions between two pings. A new one goes on to make requests.
+// follow records two facts from a client's command: which connection has created a stream, and
+// whether the process has reconnected after a simulated restart of the server.
+//
+// A reconnecting client sends its subscriptions between two PINGs, so it is ready at its second
+// PING. A newly created client is ready when it first publishes.
 func (x *connection) follow(pkt packet) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
@@ -196,6 +235,8 @@ func (x *connection) follow(pkt packet) {
 	}
 }
 
+// forward sends a client's command to the server. A request about a key-value bucket goes to the
+// server that holds the buckets.
 func (x *connection) forward(pkt packet) error {
 	to := x.upstream
 	if pkt.verb == "PUB" {
@@ -205,8 +246,11 @@ func (x *connection) forward(pkt packet) error {
 	return err
 }
 
+// subscribe forwards a SUB or UNSUB command, and records the change once the server has carried it
+// out.
 func (x *connection) subscribe(pkt packet) error {
-	// The server reads a pipe only when it is done with what came before, so the subscription then exists.
+	// The server reads from the pipe only after it has handled the previous command. So when this
+	// write of a harmless PONG returns, the subscription exists.
 	if _, err := x.upstream.Write(pkt.raw); err != nil {
 		return err
 	}
@@ -223,6 +267,9 @@ func (x *connection) subscribe(pkt packet) error {
 	return nil
 }
 
+// acknowledge handles a client's publish to a JetStream acknowledgement subject. It asks the gate
+// about an acknowledgement or a termination, and reports a negative acknowledgement to the gate as
+// a requeue.
 func (x *connection) acknowledge(pkt packet) error {
 	x.mu.Lock()
 	if real := x.realAckSubjects[pkt.args[0]]; real != "" {
@@ -231,15 +278,16 @@ func (x *connection) acknowledge(pkt packet) error {
 	}
 	x.mu.Unlock()
 	switch word, rest, _ := strings.Cut(string(pkt.body), " "); word {
-	case "+WPI": // it is still at work
+	case "+WPI": // The consumer reports work in progress.
 		return x.forward(pkt)
 	case "-NAK":
 		x.gate.Note("asks for the message again")
-		const delay = 200 * time.Millisecond // replaces the delay that the consumer asks for
+		// This short delay replaces the delay that the consumer asks for.
+		const delay = 200 * time.Millisecond
 		requeue := op.Requeue{Limit: x.limitOf(pkt.args[0]), IsDelayed: rest != ""}
 		if requeue.IsDelayed {
 			var asked natsd.ConsumerNakOptions
-			json.Unmarshal([]byte(rest), &asked) // any other form counts as no wait
+			json.Unmarshal([]byte(rest), &asked) // A delay that is not in JSON counts as zero.
 			x.skip(asked.Delay)
 			requeue.Skipped = asked.Delay - delay
 			body := fmt.Sprintf(`-NAK {"delay":%d}`, delay)
@@ -261,7 +309,8 @@ func (x *connection) acknowledge(pkt packet) error {
 	return x.forward(pkt)
 }
 
-// carryResponses reads until the server closes the connection, even if the client has gone.
+// carryResponses forwards the server's packets to the client. It reads until the server closes the
+// connection, even if the client has gone.
 func (x *connection) carryResponses() {
 	for from := bufio.NewReader(x.upstream); ; {
 		pkt, err := readPacket(from)
@@ -275,11 +324,16 @@ func (x *connection) carryResponses() {
 	}
 }
 
-// responseDelay is that of a late answer. A lost connection would not end the wait of a client either: only its timeout
-// does, which is 5 s by default. One that waits for longer gets its answer, and has no reason to publish again.
+// responseDelay is how long the proxy withholds a stream's confirmation to inject an ambiguous
+// failure.
+//
+// Closing the connection would not end a client's wait for the confirmation. Only the client's
+// timeout does, which is 5 seconds by default. A client with a timeout above responseDelay gets the
+// confirmation, and has no reason to publish again.
 const responseDelay = 8 * time.Second
 
-// deliver returns what the client gets for a message of the server.
+// deliver records a message from the server, and returns the packet that the client gets for the
+// message. The packet is empty if a fault withholds the message.
 func (x *connection) deliver(pkt packet) packet {
 	pkt.renameHeader(hiddenID, jetstream.MsgIDHeader)
 	x.awaitedMu.Lock()
@@ -312,7 +366,7 @@ func (x *connection) noteMessage(pkt packet) {
 		x.mu.Lock()
 		x.undelivered = max(0, x.undelivered-1)
 		x.mu.Unlock()
-	default: // it may describe a consumer
+	default: // A response to an API request may describe a push consumer.
 		var info natsd.ConsumerInfo
 		if json.Unmarshal(pkt.body, &info) == nil && info.Stream != "" && info.Config != nil && info.Config.DeliverSubject != "" {
 			x.noteInbox(info.Config.DeliverSubject)

@@ -100,8 +100,8 @@ func TestReadPacket(t *testing.T) {
 	}
 }
 
-// FuzzReadPacket checks that an operation is forwarded byte for byte, and that the functions
-// which inspect an operation accept every result of readOperation.
+// FuzzReadPacket checks that a packet is forwarded byte for byte, and that the functions which
+// inspect a packet accept every result of readPacket.
 func FuzzReadPacket(f *testing.F) {
 	seeds := []string{
 		"PUB a.b reply 4\r\nx\r\ny\r\n", "PUB $JS.API.STREAM.CREATE.s 0\r\n\r\n", "SUB a.* 1\r\nPING\r\n", "PUB\r\n",

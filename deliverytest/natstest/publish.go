@@ -18,9 +18,11 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
-// This file makes a step of each publish.
+// This file describes each publish as an operation, and carries out the gate's verdicts on the
+// publish.
 
-// failureResponse is the answer to a publish that fails.
+// failureResponse is the JetStream error response that a publish gets when the test makes the
+// publish fail.
 const failureResponse = `{"error":{"code":503,"err_code":10023,"description":"` + op.InjectedFailure + `"}}`
 
 // headers returns the headers of a message, or nil if the message has none. It also returns nil for
@@ -39,21 +41,26 @@ func (pkt packet) headers() nats.Header {
 	return header
 }
 
-// message returns that of a publish.
+// message returns the message that the PUB packet pkt publishes. For a write to a key-value bucket,
+// the result has only the bucket's name.
 func (pkt packet) message() op.Message {
-	if bucket := bucketOf(pkt.args[0]); bucket != "" { // the key may differ between runs
+	// The key is left out, because it may differ between runs.
+	if bucket := bucketOf(pkt.args[0]); bucket != "" {
 		return op.Message{Topic: bucket}
 	}
 	header := pkt.headers()
 	var others []op.Header
 	for _, name := range slices.Sorted(maps.Keys(header)) {
-		if name != jetstream.MsgIDHeader && !strings.HasPrefix(name, "Nats-Expected-") { // those are for the stream
+		// These headers are instructions for the stream, not data for consumers.
+		if name != jetstream.MsgIDHeader && !strings.HasPrefix(name, "Nats-Expected-") {
 			others = append(others, op.Header{Name: name, Value: strings.Join(header[name], ", ")})
 		}
 	}
 	return op.Message{Topic: pkt.args[0], ID: header.Get(jetstream.MsgIDHeader), Body: pkt.body}.WithHeaders(others)
 }
 
+// publish asks the gate about a client's publish, and carries out the verdict. After an error, the
+// caller closes the connection.
 func (x *connection) publish(pkt packet) error {
 	subject := pkt.args[0]
 	reply := strings.Join(pkt.args[1:], "")
@@ -73,7 +80,9 @@ func (x *connection) publish(pkt packet) error {
 	switch {
 	case reply == "":
 		risk = op.Unconfirmed
-	case stream == nil: // the server says that nobody responds, unless it is a request to the service itself
+	case stream == nil:
+		// No stream stores the subject, so the server reports "no responders", unless the service
+		// itself serves this request.
 		x.gate.Note("publishes to " + subject + ", which no stream stores")
 		return x.forward(pkt)
 	case stream.Config.Storage == natsd.MemoryStorage && !s.isReplicated(stream.Name):
@@ -153,15 +162,15 @@ type pendingPublish struct {
 	// name is the name of the publish operation.
 	name op.Name
 
-	// success is the outcome that the gate is told if the stream stores the message.
+	// success is the outcome that the proxy reports to the gate if the stream stores the message.
 	success op.Outcome
 
 	// after reports the stream's response to the gate.
 	after op.After
 }
 
-// finishPublish reports o, the stream's response to the publish p, to the gate, and carries out the
-// gate's verdict on the response. It reports whether the client is to get the response now.
+// finishPublish reports pkt, the stream's response to the publish p, to the gate, and carries out
+// the gate's verdict on the response. It reports whether the client is to get the response now.
 func (x *connection) finishPublish(p pendingPublish, pkt packet) bool {
 	response := op.Response{Delay: responseDelay}
 	var stored jetstream.PubAck
@@ -182,7 +191,8 @@ func (x *connection) finishPublish(p pendingPublish, pkt packet) bool {
 	return false
 }
 
-// hasConsumer reports whether any consumer of a stream takes a subject.
+// hasConsumer reports whether any JetStream consumer of stream gets the messages that are published
+// to subject.
 func (s *server) hasConsumer(stream *natsd.StreamDetail, subject string) bool {
 	ctx, cancel := context.WithTimeout(context.Background(), requestTimeout)
 	defer cancel()
@@ -199,10 +209,13 @@ func (s *server) hasConsumer(stream *natsd.StreamDetail, subject string) bool {
 	return false
 }
 
-// replicas matches the number of replicas in the configuration of a stream or a consumer, if one server is too few.
+// replicas matches a setting of 2 to 9 replicas in the JSON configuration of a stream or a
+// consumer. The test's single server would reject such a setting.
 var replicas = regexp.MustCompile(`("num_replicas": ?)[2-9]`)
 
-// lowerReplicas changes a request in place so that one server is enough, and records that a stream has asked for more.
+// lowerReplicas edits a JetStream API request in place so that it asks for one replica instead of
+// several, because the test has only one server. If the request is for a stream, lowerReplicas
+// records that the stream is meant to be replicated.
 func (s *server) lowerReplicas(pkt packet) {
 	if !replicas.Match(pkt.body) {
 		return
@@ -215,6 +228,7 @@ func (s *server) lowerReplicas(pkt packet) {
 	}
 }
 
+// isReplicated reports whether a client has asked for several replicas of the named stream.
 func (s *server) isReplicated(stream string) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()

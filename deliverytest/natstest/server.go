@@ -17,31 +17,58 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/scratch"
 )
 
-// requestTimeout limits each request of the test itself.
+// requestTimeout limits each request that the test itself sends to the NATS server.
 const requestTimeout = time.Minute
 
-// A server is that of one run. It has no port.
+// A server is an in-process NATS server for one run. It has no TCP port: the proxies connect to the
+// server through in-memory pipes.
 type server struct {
+	// natsd is the real NATS server, with JetStream enabled.
 	natsd *natsd.Server
-	dir   *scratch.Dir
-	admin *nats.Conn
-	js    jetstream.JetStream
 
+	// dir is the temporary directory in which JetStream stores its files.
+	dir *scratch.Dir
+
+	// admin is the test's own connection. It bypasses the proxies, and gets no faults.
+	admin *nats.Conn
+
+	// js is the JetStream client on the connection admin.
+	js jetstream.JetStream
+
+	// mu guards the fields below, and the mutable fields of each [client].
 	mu sync.Mutex
-	// testSequences holds the subjects that the test has sent to, with the sequence number of the last message in a stream.
+
+	// testSequences maps each subject to which the test has sent a message to the last such
+	// message's stream sequence number. The number is 0 if no consumer is known to get the message
+	// from a stream.
 	testSequences map[string]uint64
-	// published holds the subjects that processes have sent to, and inboxes the stems of those for answers.
-	published, inboxes map[string]bool
-	// replicated holds the streams that have asked for several replicas.
+
+	// published holds the subjects to which the processes under test have published.
+	published map[string]bool
+
+	// inboxes holds the prefixes of the reply subjects that clients have used, up to and including
+	// the random token that a client library adds.
+	inboxes map[string]bool
+
+	// replicated holds the names of the streams for which a client has asked for several replicas.
 	replicated map[string]bool
-	// sent holds the test's messages with an ID, and receipts the real subject for each acknowledgement that is shown with another.
-	sent            map[content]bool
+
+	// sent is true for each message that the test has sent with the header Nats-Msg-Id.
+	sent map[content]bool
+
+	// realAckSubjects maps each acknowledgement subject that the proxy has rewritten for a client
+	// to the server's original subject.
 	realAckSubjects map[string]string
-	// windows holds how long a stream remembers each ID that it was sent, or 0 if that time counts as over.
+
+	// windows holds, for each deduplication ID that was published, the duplicate window of its
+	// stream. The value is 0 if the window counts as over because the test has skipped a longer
+	// wait.
 	windows map[streamID]time.Duration
+
 	flow
 }
 
+// open starts an empty in-process NATS server with JetStream for one run.
 func open() (_ op.Server, err error) {
 	s := &server{
 		testSequences:   map[string]uint64{},
@@ -62,12 +89,15 @@ func open() (_ op.Server, err error) {
 			err = fmt.Errorf("starting NATS: %w", errors.Join(err, s.Close()))
 		}
 	}()
-	const anySize = 1 << 50 // a stream may reserve more than this machine has
+	// The limits are huge, because a stream may reserve more space than the test's machine has.
+	const anySize = 1 << 50
 	s.natsd, err = natsd.NewServer(&natsd.Options{
-		DontListen:         true,
-		NoSigs:             true,
-		NoLog:              true,
-		PingInterval:       time.Hour, // a step that is held also holds the client's answers
+		DontListen: true,
+		NoSigs:     true,
+		NoLog:      true,
+		// While the gate pauses an operation, the client's PONGs wait behind the operation, so the
+		// server must not ping.
+		PingInterval:       time.Hour,
 		JetStream:          true,
 		StoreDir:           s.dir.Path,
 		JetStreamMaxMemory: anySize,
@@ -112,7 +142,8 @@ func (s *server) Close() error {
 	return s.dir.Remove()
 }
 
-// streams returns the state of all streams. It lists no consumers, since the server does that with a data race.
+// streams returns the configuration and state of all streams. It does not ask for their consumers,
+// because the server has a data race when it lists consumers.
 func (s *server) streams() ([]natsd.StreamDetail, error) {
 	info, err := s.natsd.Jsz(&natsd.JSzOptions{Accounts: true, Streams: true, Config: true})
 	if err != nil {
@@ -125,7 +156,8 @@ func (s *server) streams() ([]natsd.StreamDetail, error) {
 	return streams, nil
 }
 
-// describe returns the state of a consumer, or nil if that has been deleted.
+// describe returns the configuration and state of a JetStream consumer, or nil if the consumer has
+// been deleted.
 func (s *server) describe(c consumer) (*natsd.ConsumerInfo, error) {
 	reply, err := s.admin.Request(fmt.Sprintf(natsd.JSApiConsumerInfoT, c.stream, c.name), nil, requestTimeout)
 	if err != nil {

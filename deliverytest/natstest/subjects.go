@@ -12,9 +12,11 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/words"
 )
 
-// This file tells the subjects of a service from those on which its clients get answers.
+// This file distinguishes a service's own subjects from inboxes, the reply subjects on which client
+// libraries get responses.
 
-// noteInbox records that a request has named a subject for its answer.
+// noteInbox records that a client uses subject for responses or deliveries, so that
+// [server.isInbox] also recognizes inboxes with a custom prefix.
 func (s *server) noteInbox(subject string) {
 	if stem := words.ReplySubject.FindString(subject); stem != "" {
 		s.mu.Lock()
@@ -23,19 +25,23 @@ func (s *server) noteInbox(subject string) {
 	}
 }
 
-// isInbox reports whether a message to a subject is an answer.
+// isInbox reports whether subject is a client's reply subject, so that a message to subject is a
+// response rather than an event.
 func (s *server) isInbox(subject string) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return strings.HasPrefix(subject, nats.InboxPrefix) || s.inboxes[words.ReplySubject.FindString(subject)]
 }
 
-// isInboxFilter reports whether a subscription is to an inbox. It comes before the first request that names that.
+// isInboxFilter reports whether the subject of a subscription looks like a client's inbox for
+// responses. It goes by the form of the subject alone, because a client subscribes to its inbox
+// before any request has named the inbox.
 func isInboxFilter(filter string) bool {
 	return strings.HasPrefix(filter, nats.InboxPrefix) || words.ReplySubject.MatchString(filter)
 }
 
-// matches reports whether one of the filters selects a subject.
+// matches reports whether subject matches at least one of the filters, which may have the wildcards
+// * and >.
 func matches(subject string, filters ...string) bool {
 	return slices.ContainsFunc(filters, func(filter string) bool { return natsd.SubjectMatchesFilter(subject, filter) })
 }
@@ -43,7 +49,7 @@ func matches(subject string, filters ...string) bool {
 var _ op.Subscriber = (*client)(nil)
 
 func (c *client) UnusedSubscriptions() []string {
-	readers, _ := c.readers() // Unsettled reports any error
+	readers, _ := c.readers() // The error is ignored here, because Unacknowledged reports it.
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	pushed := slices.Collect(maps.Values(c.pushes))

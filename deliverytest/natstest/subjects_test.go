@@ -12,7 +12,8 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
-// A recorder is a gate that lets each step pass, and passes on its message.
+// A recorder is a gate that injects no fault, and sends the message of each operation to the
+// channel.
 type recorder chan op.Message
 
 func (r recorder) Before(o op.Operation) (op.Verdict, op.After) {

@@ -11,43 +11,79 @@ import (
 	"time"
 )
 
-// This file carries a connection to the broker, and the broker's frames back.
+// This file proxies a client's connection to the broker, and translates the broker's frames for the
+// client.
 
-// A connection is one of a process.
+// A connection is one proxied AMQP connection from a process to RabbitMQ.
 type connection struct {
 	*client
-	conn, upstream net.Conn
-	from           *bufio.Reader
-	// postponed holds the frames of other channels that have come between those of a publish.
+
+	// conn is the connection to the process.
+	conn net.Conn
+
+	// upstream is the connection to the broker.
+	upstream net.Conn
+
+	// from reads the process's frames from conn.
+	from *bufio.Reader
+
+	// postponed holds the client's frames that have been read but not handled yet, such as frames
+	// for other channels that arrived between the frames of a publish.
 	postponed []frame
-	// responsesEnded is closed when the broker has closed the connection.
+
+	// responsesEnded is closed when the proxy has stopped reading from the broker, because the
+	// connection has ended.
 	responsesEnded chan struct{}
-	// channels is guarded by server.mu, as are the fields of each.
+
+	// channels holds the state of each AMQP channel by its number. The map and the fields of each
+	// channel are guarded by server.mu.
 	channels map[uint16]*channel
 }
 
+// A channel is the proxy's state for one AMQP channel of a client. It is guarded by server.mu.
 type channel struct {
-	// lastQueue is the one that an empty name stands for.
+	// lastQueue is the queue that was last declared on the channel. In AMQP, an empty queue name
+	// refers to that queue.
 	lastQueue string
+
+	// consumers holds the channel's consumers by their consumer tags.
 	consumers map[string]consumer
-	// unacked holds the queue of each delivery, by its tag.
+
+	// unacked maps the delivery tag of each unacknowledged message to the name of the message's
+	// queue.
 	unacked map[uint64]string
-	// isClosing reports whether the broker has closed it, and ignores all further requests.
+
+	// isClosing is true once the channel has been closed, after which the broker ignores further
+	// requests on the channel.
 	isClosing bool
-	// After a declaration the proxy binds what was declared, and holds back the answer until that is done.
+
+	// isBinding is true while the proxy waits for the broker's response to a declaration that the
+	// proxy has followed with a binding of its own.
 	isBinding bool
-	declared  *frame
+
+	// declared is the broker's response to a declaration. The proxy withholds the response from the
+	// client until the broker has also confirmed the proxy's own binding.
+	declared *frame
+
 	confirms
 }
 
+// A consumer is a client's subscription to a queue, made with basic.consume.
 type consumer struct {
+	// queue is the queue's name as the service knows it, without the run's prefix.
 	queue string
-	acks  bool
+
+	// acks is true if the client acknowledges deliveries itself, and false for automatic
+	// acknowledgement.
+	acks bool
 }
 
-// errRefused ends a connection after [op.Gate.Refuse].
+// errRefused makes the proxy close a client's connection after the proxy has ended the run with
+// [op.Gate.Refuse].
 var errRefused = errors.New("refused")
 
+// refuse ends the run because a client does something unsupported, and returns errRefused. what
+// completes the sentence "a client of RabbitMQ ...".
 func (x *connection) refuse(what string) error {
 	x.gate.Refuse("a client of RabbitMQ " + what)
 	return errRefused
@@ -84,7 +120,8 @@ func (c *client) Serve(ctx context.Context, conn net.Conn) {
 	x.upstream.Write(greeting)
 	x.carryRequests()
 
-	// The answer to an orderly close says that the broker has dealt with all that it was sent.
+	// Close the broker's connection in the orderly way. The broker's response then shows that the
+	// broker has handled all earlier requests.
 	conn.Close()
 	x.limitWait()
 	x.request(call(connectionClose).short(200).shortString("").long(0).on(0))
@@ -96,9 +133,13 @@ func (c *client) Serve(ctx context.Context, conn net.Conn) {
 	}
 }
 
+// limitWait gives the broker ten more seconds on this connection, so that the proxy cannot wait
+// forever after the client has gone.
 func (x *connection) limitWait() { x.upstream.SetDeadline(time.Now().Add(10 * time.Second)) }
 
-// beat stands in for the heartbeats of the client, which wait behind a step that is held.
+// beat sends a heartbeat to the broker every second until the connection ends. The client's own
+// heartbeats are not forwarded, because they would wait behind an operation that the gate has
+// paused.
 func (x *connection) beat() {
 	ticker := time.NewTicker(time.Second)
 	defer ticker.Stop()
@@ -112,7 +153,8 @@ func (x *connection) beat() {
 	}
 }
 
-// next returns the first frame of the client that has not been taken, and that wanted selects.
+// next returns the client's earliest unhandled frame for which wanted is true. Frames that next
+// skips stay in x.postponed for later calls.
 func (x *connection) next(wanted func(frame) bool) (frame, error) {
 	for {
 		if i := slices.IndexFunc(x.postponed, wanted); i >= 0 {
@@ -128,7 +170,7 @@ func (x *connection) next(wanted func(frame) bool) (frame, error) {
 	}
 }
 
-// request sends frames to the broker, with nothing between them.
+// request sends frames to the broker in one write, so that no other frame can come between them.
 func (x *connection) request(frames ...frame) error {
 	var all []byte
 	for _, f := range frames {
@@ -138,8 +180,8 @@ func (x *connection) request(frames ...frame) error {
 	return err
 }
 
-// The callers of the next two methods hold server.mu.
-
+// channel returns the state of the AMQP channel with the given number, and creates the state if
+// necessary. The caller must hold server.mu.
 func (x *connection) channel(id uint16) *channel {
 	if x.channels[id] == nil {
 		x.channels[id] = &channel{consumers: map[string]consumer{}, unacked: map[uint64]string{}}
@@ -147,7 +189,9 @@ func (x *connection) channel(id uint16) *channel {
 	return x.channels[id]
 }
 
-// forget records that the broker has taken back the deliveries of a channel.
+// forget records that the AMQP channel with the given number is closed. The broker requeues the
+// channel's unacknowledged messages, and will not confirm a pending publish. The caller must hold
+// server.mu.
 func (x *connection) forget(id uint16) {
 	ch := x.channel(id)
 	if n := len(ch.unacked); n > 0 {
@@ -163,7 +207,8 @@ func (x *connection) forget(id uint16) {
 	}
 }
 
-// carryResponses reads until the broker closes the connection, even if the client has gone.
+// carryResponses translates the broker's frames and forwards them to the client. It reads until the
+// broker closes the connection, even if the client has gone.
 func (x *connection) carryResponses() {
 	for from := bufio.NewReader(x.upstream); ; {
 		f, err := readFrame(from)
@@ -189,8 +234,9 @@ func (x *connection) carryResponses() {
 	}
 }
 
-// translate returns what the client gets for a frame of the broker, if anything, and a line for the story.
-// The caller holds server.mu.
+// translate records what the broker's frame f says, and returns the frame that the client gets in
+// its place, without the run's prefix in names. The frame is nil if the client gets nothing. note
+// is a line for the trace, or "". The caller must hold server.mu.
 func (x *connection) translate(f frame) (response *frame, note string) {
 	ch := x.channel(f.channel)
 	d := &decoder{rest: f.payload}
@@ -200,7 +246,8 @@ func (x *connection) translate(f frame) (response *frame, note string) {
 		return &f, ""
 	case f.kind != methodFrame && ch.hidesContent:
 		return nil, ""
-	case f.kind == headerFrame: // x-death names queues and exchanges
+	case f.kind == headerFrame:
+		// Headers such as x-death contain the real names of queues and exchanges.
 		if h, err := decodeHeader(f.payload); err == nil {
 			h.headers.mapTexts(x.shown)
 			h.headers.showExpiries(func(name string) bool { return x.queues[name] != nil && !x.queues[name].isConsumed })

@@ -6,13 +6,19 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
-// This file keeps the publishes to a topic in StopAt from all queues.
-// They go to the anchor, so the bindings must tell whether the broker would have returned them.
+// This file supports the test option StopAt, which withholds the service's messages for certain
+// topics from all queues.
+//
+// Such a message goes to the anchor exchange, which routes nothing. The proxy must therefore work
+// out from the bindings whether a queue would have taken the message.
 
-// hasExchange reports whether an exchange exists. The broker closes the channel of a publish to any other. The caller holds s.mu.
+// hasExchange reports whether the named exchange is built in, or the service has declared it. A
+// publish to any other exchange makes the broker close the channel. The caller must hold s.mu.
 func (s *server) hasExchange(name string) bool { return builtIn[name] != "" || s.kinds[name] != "" }
 
-// destinations is like [server.takers], but also follows alternate exchanges. The caller holds s.mu.
+// destinations returns the names of the queues that may get a message with the route r. Unlike
+// [server.matchingQueues], it follows alternate exchanges if no binding matches. The caller must
+// hold s.mu.
 func (s *server) destinations(r route) []string {
 	for tried := map[string]bool{}; !tried[r.exchange]; {
 		names := s.matchingQueues(r)

@@ -11,12 +11,16 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
-// This file says what the headers of a message mean.
+// This file converts the headers of a message to text, and edits the headers that RabbitMQ adds to
+// a dead-lettered message.
 
-// fromBroker matches the headers that RabbitMQ adds. A service that passes a message on may copy them.
+// fromBroker matches the names of the headers that RabbitMQ itself adds to a message, such as
+// x-death. A service that republishes a message may copy these headers, so they are not compared
+// between runs.
 var fromBroker = regexp.MustCompile(`^x-(?:death|(?:first|last)-death-\w+|(?:delivery|acquired)-count)$`)
 
-// applicationHeaders returns the properties and headers that a publisher has given to a consumer.
+// applicationHeaders returns the properties and headers that the publisher has set for consumers to
+// read. It leaves out empty properties, and the headers that RabbitMQ adds.
 func (h header) applicationHeaders() []op.Header {
 	all := slices.DeleteFunc([]op.Header{
 		{Name: "content-type", Value: h.contentType}, {Name: "correlation-id", Value: h.correlationID},
@@ -30,16 +34,18 @@ func (h header) applicationHeaders() []op.Header {
 	return all
 }
 
-// sorted returns t in an order that does not depend on that of a client's map.
+// sorted returns a copy of t that is sorted by name. A client library encodes a Go map in random
+// order, which must not show in the final state.
 func (t table) sorted() table {
 	t = slices.Clone(t)
 	slices.SortStableFunc(t, func(a, b entry) int { return strings.Compare(a.name, b.name) })
 	return t
 }
 
+// number returns the value of e as an unsigned big-endian integer.
 func (e entry) number() uint64 { return (&decoder{rest: e.value}).number(len(e.value)) }
 
-// text returns the value of e.
+// text formats the value of e as text, according to its AMQP type. A table looks like "[a=1, b=2]".
 func (e entry) text() string {
 	switch n := e.number(); e.kind {
 	case 't':
@@ -67,8 +73,10 @@ func (e entry) text() string {
 	return string(e.value)
 }
 
-// showExpiries says "expired" where the test has ended the wait in a queue by a rejection.
-// hasNoConsumer selects the queues in which nobody else can have rejected a message.
+// showExpiries changes the dead-letter reason from "rejected" to "expired" in the headers t, where
+// the test itself has rejected the message to skip the wait in a retry queue. hasNoConsumer reports
+// whether the service does not consume a queue, so that only the test can have rejected a message
+// there.
 func (t table) showExpiries(hasNoConsumer func(queue string) bool) {
 	isOurs := func(t table, prefix string) bool {
 		return string(t.get(prefix+"reason")) == "rejected" && hasNoConsumer(string(t.get(prefix+"queue")))
@@ -87,7 +95,9 @@ func (t table) showExpiries(hasNoConsumer func(queue string) bool) {
 	}
 }
 
-// mergeDeaths leaves one entry for each queue and reason, as the broker does. A message may also have expired by itself.
+// mergeDeaths merges the entries of an x-death header that have the same queue and reason, and adds
+// up their counts, as the broker does. Such entries occur when a message has once expired by
+// itself, and once been rejected by the test in place of an expiry.
 func mergeDeaths(deaths table) (merged table) {
 	count := func(death entry) uint64 { return entry{value: death.nested.get("count")}.number() }
 	for _, death := range deaths {

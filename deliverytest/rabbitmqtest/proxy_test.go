@@ -11,7 +11,8 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op/optest"
 )
 
-// TestProxy is run by test/delivery, which has a server.
+// TestProxy checks the proxy against a real RabbitMQ. It is run by TestRabbitMQProxy in
+// test/delivery, which starts the broker.
 func TestProxy(t *testing.T) {
 	if os.Getenv(variable) == "" {
 		t.Skip("it needs " + variable)

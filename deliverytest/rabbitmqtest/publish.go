@@ -7,40 +7,74 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
-// This file passes on the publishes of a client, one at a time.
+// This file forwards a client's publishes, one at a time.
 //
-// Whatever the client has asked for, each is mandatory and confirmed, so that the test learns
-// its outcome. The client gets only the answers that it wants. If the broker returns a message,
-// the test stands in for the queue of a service that is not running, and keeps the return to itself.
-// A publish that meets a fault, or is stopped, goes to the anchor, and so to no queue.
+// Whatever the client has asked for, the proxy makes each publish mandatory and has the broker
+// confirm it, so that the test learns the outcome. The client gets only the responses that it has
+// asked for. If the broker returns a message as unroutable, the test assumes that the queue of
+// another service would take the message, and does not pass the return to the client.
+//
+// A message that gets a fault, or whose topic is in StopAt, goes to the anchor exchange, which
+// routes it to no queue.
 
-// confirms is the part of a channel that concerns publishes.
+// A confirms is the part of a [channel]'s state that tracks publisher confirms.
 type confirms struct {
-	// isConfirming reports whether the broker confirms, and wantsConfirms whether the client has asked for that.
-	isConfirming, wantsConfirms bool
-	// count is the number of publishes since then.
-	count   uint64
+	// isConfirming is true once the broker confirms the channel's publishes, whether the client or
+	// the proxy has asked for that.
+	isConfirming bool
+
+	// wantsConfirms is true if the client has put the channel into confirm mode.
+	wantsConfirms bool
+
+	// count is the number of publishes since the client put the channel into confirm mode.
+	count uint64
+
+	// publish is the publish that waits for the broker's confirmation, or nil if there is none.
 	publish *publish
-	// hidesContent is set while the frames of a returned message come.
+
+	// hidesContent is true while the broker sends the header and body frames of a returned message
+	// that the client must not see.
 	hidesContent bool
 }
 
-// A publish is one that the broker has yet to confirm.
+// A publish is a client's basic.publish that the broker has not confirmed yet.
 type publish struct {
 	route
-	name                    op.Name
-	verdict                 op.Verdict
-	isMandatory, isReturned bool
-	// wouldBeTaken reports whether it is stopped, and a queue would otherwise take it.
+
+	// name is the name of the publish operation, such as "publish orders:paid".
+	name op.Name
+
+	// verdict is the gate's verdict on the publish.
+	verdict op.Verdict
+
+	// isMandatory is true if the client has set the mandatory flag, and so wants an unroutable
+	// message back.
+	isMandatory bool
+
+	// isReturned is true if the broker has returned the message as unroutable.
+	isReturned bool
+
+	// wouldBeTaken is true if StopAt withholds the message, and a queue would otherwise have taken
+	// the message.
 	wouldBeTaken bool
-	// tag is the number by which the client knows it, or 0 if that wants no confirmation. answer is the broker's, once it has come.
-	tag          uint64
+
+	// tag is the delivery tag that the client expects in the confirmation, or 0 if the client wants
+	// no confirmation.
+	tag uint64
+
+	// confirmation is basicAck or basicNack once the broker has responded, and 0 until then.
 	confirmation method
-	confirmed    chan struct{}
-	// finish tells the gate of its outcome, and returns the verdict on that. Only the first call does so.
+
+	// confirmed is closed when the broker has responded to the publish, or has closed the channel.
+	confirmed chan struct{}
+
+	// finish reports the publish's outcome to the gate, and returns the gate's verdict on the
+	// response. Later calls only return the same verdict again.
 	finish func() op.Verdict
 }
 
+// publish asks the gate about the basic.publish request r, carries out the verdict, and waits for
+// the broker's confirmation. After an error, the caller closes the connection.
 func (x *connection) publish(r request) error {
 	const mandatory = 1
 	r.bytes(2)
@@ -127,7 +161,9 @@ func (x *connection) publish(r request) error {
 	return nil
 }
 
-// confirm returns what the client gets for the broker's answer to p, if anything.
+// confirm reports the broker's confirmation of p to the gate, and returns the basic.ack or
+// basic.nack frame for the client. It returns nil if the client wants no confirmation, or if the
+// gate's verdict has closed the connection.
 func (x *connection) confirm(channel uint16, p *publish) *frame {
 	response := p.confirmation
 	switch verdict := p.finish(); verdict {
@@ -150,7 +186,8 @@ func (x *connection) confirm(channel uint16, p *publish) *frame {
 	return &f
 }
 
-// readContent reads the frames that follow a publish.
+// readContent reads the header and body frames that follow a basic.publish on the given channel. It
+// returns the decoded header, the whole body, and the frames as they were read.
 func (x *connection) readContent(channel uint16) (h header, body []byte, frames []frame, err error) {
 	for frames == nil || uint64(len(body)) < h.bodySize {
 		f, err := x.next(func(f frame) bool { return f.channel == channel && f.kind != methodFrame })
@@ -169,8 +206,9 @@ func (x *connection) readContent(channel uint16) (h header, body []byte, frames 
 	return h, body, frames, nil
 }
 
-// noteResponse is told that the broker returns, confirms or refuses a publish. It returns what the client gets at once.
-// The caller holds server.mu.
+// noteResponse records the broker's response m to the pending publish: basic.return, basic.ack or
+// basic.nack. It returns a basic.return frame if the client must learn of a message that a fault
+// has made unroutable, and nil otherwise. The caller must hold server.mu.
 func (c *confirms) noteResponse(m method, channel uint16) *frame {
 	switch p := c.publish; {
 	case p == nil:
@@ -190,6 +228,7 @@ func (c *confirms) noteResponse(m method, channel uint16) *frame {
 	return nil
 }
 
+// outcome returns the outcome of the publish for the gate. The caller must hold server.mu.
 func (p *publish) outcome() op.Outcome {
 	switch {
 	case p.verdict != op.Pass, p.confirmation != basicAck:

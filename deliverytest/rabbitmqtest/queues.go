@@ -12,53 +12,106 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
-// This file keeps track of the messages that a service has yet to handle.
+// This file keeps track of the messages that a service has not finished handling, and sends the
+// test's messages.
 
-// A queue is what the service has said about one.
+// A queue records how the service has declared and used one RabbitMQ queue. It is guarded by
+// server.mu.
 type queue struct {
-	isDurable, isQuorum, isConsumed, hasDelivered bool
-	// isNameless reports whether the broker was to name it, isPrivate whether it is that or exclusive,
-	// and isForReplies whether a message has named it as reply-to.
-	isNameless, isPrivate, isForReplies bool
-	// deadLetters is where it sends what is rejected or has expired, or nil. ttl is 0 if messages do not expire.
+	// isDurable is true if the service has declared the queue as durable.
+	isDurable bool
+
+	// isQuorum is true for a quorum queue.
+	isQuorum bool
+
+	// isConsumed is true if a process has started a consumer on the queue.
+	isConsumed bool
+
+	// hasDelivered is true if the queue has delivered a message to a process.
+	hasDelivered bool
+
+	// isNameless is true if the service has declared the queue with an empty name, to get a
+	// generated name.
+	isNameless bool
+
+	// isPrivate is true if the queue is exclusive or has a generated name.
+	isPrivate bool
+
+	// isForReplies is true if a published message has named the queue in its reply-to property.
+	isForReplies bool
+
+	// deadLetters is where the queue sends rejected and expired messages. It is nil if the service
+	// has set no dead-letter exchange.
 	deadLetters *route
-	ttl         time.Duration
-	// limit is the number of deliveries after which a quorum queue may drop a message.
+
+	// ttl is the time after which a message in the queue expires, or 0 if the queue sets no such
+	// time.
+	ttl time.Duration
+
+	// limit is the number of deliveries after which a quorum queue may drop a message. It is 0 for
+	// other queues.
 	limit int
 }
 
-type route struct{ exchange, key string }
+// A route is the destination of a published message.
+type route struct {
+	// exchange is the exchange's name as the service knows it. The default exchange has the name
+	// "".
+	exchange string
 
-// A ledger counts the messages that no queue may show, since they are between two or on their way to a consumer.
-type ledger struct {
-	// due is the number of deliveries that are expected. dueSince is when all else was first found settled.
-	due      int
-	dueSince time.Time
-	// dead is the number of dead letters that were found. There can be none unless hasFailed is set.
-	dead      int
-	hasFailed bool
-	// hasTestMessage reports whether the test has sent anything, and hasExpiring whether the service has sent a message with an expiration.
-	hasTestMessage, hasExpiring bool
+	// key is the routing key.
+	key string
 }
 
-// expect changes the number of deliveries that are due.
+// A ledger counts the messages that are in transit: on their way from one queue to another, or to a
+// consumer. No queue's length includes such a message, so the test would otherwise take the service
+// for idle too early. A ledger is guarded by server.mu.
+type ledger struct {
+	// due is the number of deliveries that the test still expects the broker to make.
+	due int
+
+	// dueSince is when the test first found that only the deliveries in due were outstanding. It is
+	// reset to zero whenever due changes.
+	dueSince time.Time
+
+	// dead is the number of messages that the test has found in dead-letter queues.
+	dead int
+
+	// hasFailed is true once a delivered message has gone back to the broker, by a rejection or a
+	// closed channel. Until then the test does not look for dead letters.
+	hasFailed bool
+
+	// hasTestMessage is true once the test has tried to send a message.
+	hasTestMessage bool
+
+	// hasExpiring is true once the service has published a message with the expiration property.
+	hasExpiring bool
+}
+
+// expect adds n, which may be negative, to the number of deliveries that the broker is still
+// expected to make.
 func (l *ledger) expect(n int) { l.due, l.dueSince = max(0, l.due+n), time.Time{} }
 
 var _ op.Consumer = (*client)(nil)
 
-// A client is what one process has done on a server.
+// A client is the RabbitMQ proxy for one process. It records what the process consumes.
 type client struct {
 	*server
+
+	// gate decides which of the process's operations get a fault.
 	gate op.Gate
 
 	// The fields below are guarded by server.mu.
 
-	// consumed holds the queues on which it has started a consumer.
+	// consumed holds the names of the queues on which the process has started a consumer.
 	consumed map[string]bool
-	unacked  int
+
+	// unacked is the number of messages that the process has received and not acknowledged.
+	unacked int
 }
 
-// queueNames returns the names of the queues that f selects, in order. It calls f with s.mu held.
+// queueNames returns the sorted names of the service's queues for which f is true. It calls f with
+// s.mu held.
 func (s *server) queueNames(f func(*queue) bool) (names []string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -71,8 +124,8 @@ func (s *server) queueNames(f func(*queue) bool) (names []string) {
 	return names
 }
 
-// isForRetries reports whether q holds messages for a while, and then passes them to a queue with a consumer.
-// The caller holds s.mu.
+// isForRetries reports whether q is a retry queue: a queue without a consumer whose messages
+// expire, and are then dead-lettered to a queue with a consumer. The caller must hold s.mu.
 func (s *server) isForRetries(q *queue) bool {
 	if q.isConsumed || q.deadLetters == nil || q.ttl == 0 && !s.hasExpiring {
 		return false
@@ -85,7 +138,8 @@ func (s *server) isForRetries(q *queue) bool {
 	return false
 }
 
-// length returns the number of messages that wait in a queue. That may have been deleted.
+// length returns the number of messages that are ready for delivery in the named queue. It returns
+// 0 if the queue has been deleted.
 func (s *server) length(name string) (n int, err error) {
 	err = s.do(func(ch *amqp.Channel) error {
 		q, err := ch.QueueDeclarePassive(s.prefix+name, false, false, false, false, nil)
@@ -98,7 +152,9 @@ func (s *server) length(name string) (n int, err error) {
 	return n, err
 }
 
-// takeAll passes each message of some queues to f. Those for which that returns false are put back.
+// takeAll fetches each message from the queues for which selects is true, and calls f with the
+// message. If f returns true, f must have acknowledged or rejected the message. All other messages
+// are put back into their queues.
 func (s *server) takeAll(selects func(*queue) bool, f func(amqp.Delivery) (isTaken bool, err error)) error {
 	for _, name := range s.queueNames(selects) {
 		err := s.do(func(ch *amqp.Channel) error {
@@ -124,7 +180,9 @@ func (s *server) takeAll(selects func(*queue) bool, f func(amqp.Delivery) (isTak
 	return nil
 }
 
-// DeadLetters counts the messages that the broker has moved to a queue that nothing empties.
+// DeadLetters implements [op.DeadLetterCounter]. It counts the dead-lettered messages in the queues
+// that have no consumer and are not retry queues. It removes the messages that it counts, and
+// returns the total of all calls.
 func (s *server) DeadLetters() (int, error) {
 	isFinal := func(q *queue) bool { return s.hasFailed && !q.isConsumed && !s.isForRetries(q) }
 	found := 0
@@ -152,7 +210,8 @@ func (c *client) IsSubscribed() bool {
 
 var _ op.Subscriber = (*client)(nil)
 
-// UnusedSubscriptions gives a queue without a name by its bindings.
+// UnusedSubscriptions implements [op.Subscriber]. It leaves out queues for replies and for failed
+// messages. For a queue with a generated name, it lists the topics to which the queue is bound.
 func (c *client) UnusedSubscriptions() (names []string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -170,6 +229,8 @@ func (c *client) UnusedSubscriptions() (names []string) {
 	return slices.Compact(names)
 }
 
+// missing says what the process must do before the test can send a message, as
+// [op.Delivery.Missing] does. It returns "" once the process consumes from any queue.
 func (c *client) missing() string {
 	if !c.IsSubscribed() {
 		return "consume from a queue"
@@ -179,7 +240,9 @@ func (c *client) missing() string {
 
 var _ op.Restarter = (*client)(nil)
 
-// Restart leaves the queues alone, since those that are not durable mostly end with their consumers.
+// Restart implements [op.Restarter]. It records that the process must start its consumers again. It
+// deletes no queue, because most queues that are not durable are deleted anyway when their
+// consumers disconnect.
 func (c *client) Restart(int) (string, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -187,7 +250,9 @@ func (c *client) Restart(int) (string, error) {
 	return "", nil
 }
 
-// send publishes m with the given body, if a queue takes it.
+// send publishes the test's message m with the given body, as [op.Delivery.Try] does. If the
+// exchange does not exist or no queue takes the message, missing says what the service has yet to
+// declare or bind.
 func (c *client) send(m Message, body string) (missing string, err error) {
 	exchange, err := c.exchange(m.Exchange)
 	if err != nil {
@@ -238,6 +303,8 @@ func (c *client) send(m Message, body string) (missing string, err error) {
 	return missing, err
 }
 
+// topicOf returns the name under which reports show a message's destination: "EXCHANGE:KEY", or
+// only the routing key for the default exchange.
 func topicOf(exchange, key string) string {
 	if exchange == "" {
 		return key
@@ -265,7 +332,8 @@ func (c *client) Unacknowledged() (string, error) {
 	if _, err := c.DeadLetters(); err != nil {
 		return "", err
 	}
-	// A message that stays away has gone with its queue, or to an exchange without one. The result shows if that matters.
+	// A message that has not arrived after this period was deleted with its queue, or went to an
+	// exchange that routes it nowhere. The final state shows whether the loss matters.
 	const gracePeriod = 3 * time.Second
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -284,10 +352,13 @@ func (c *client) Unacknowledged() (string, error) {
 	return "", nil
 }
 
-// Expire ends the wait of the messages in queues for retries. A rejection takes them the same way.
+// Expire implements [op.Consumer]. It ends the wait of all messages in retry queues by rejecting
+// them, which dead-letters the messages just as their expiry would.
 func (c *client) Expire() {
-	c.takeAll(c.isForRetries, func(d amqp.Delivery) (bool, error) { return true, d.Reject(false) }) // Unsettled reports any error
+	// The error is ignored here, because Unacknowledged reports it.
+	c.takeAll(c.isForRetries, func(d amqp.Delivery) (bool, error) { return true, d.Reject(false) })
 }
 
-// Leave has nothing to do, since the broker has taken back the messages of each connection.
+// Leave implements [op.Consumer]. It does nothing, because the broker requeues a connection's
+// unacknowledged messages as soon as the connection closes.
 func (c *client) Leave() {}

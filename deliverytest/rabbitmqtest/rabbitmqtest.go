@@ -1,10 +1,11 @@
-// Package rabbitmqtest gives the tests of [deliverytest] a part of a real RabbitMQ.
+// Package rabbitmqtest gives the tests of [deliverytest] an isolated part of a real RabbitMQ broker.
 //
 // DELIVERYTEST_RABBITMQ must hold the URL of a virtual host that is meant for tests:
 //
 //	amqp://USER:PASSWORD@HOST:PORT/VHOST
 //
-// In Start, pass [URL] to the code under test. If that is a program which consumes, return [Sender]:
+// In Start, pass [URL] to the code under test. If the code is a program that consumes messages,
+// return [Sender] as the handler:
 //
 //	Start: func(p *deliverytest.Process) (deliverytest.Handler[rabbitmqtest.Message], error) {
 //		return rabbitmqtest.Sender(p), p.Run(deliverytest.Program{
@@ -13,15 +14,18 @@
 //		})
 //	},
 //
-// Each run has queues and exchanges of its own. Their names start with "deliverytest_",
-// which the service does not see, and the user needs no permission for others. They are
-// deleted after the run, or expire a minute after a test was killed.
+// Each run has its own queues and exchanges. On the broker their names start with "deliverytest_",
+// but the service does not see that prefix. The broker's user needs no permission for other names.
+// The queues and exchanges are deleted after the run, or expire a minute after a test was killed.
 //
-// If another service owns an exchange or a queue, declare that in Start, with a client of [URL].
+// If an exchange or a queue belongs to another service, declare the exchange or queue in Start, with
+// a client that connects to [URL].
 //
-// In results, a message has the topic EXCHANGE:KEY, or KEY if it goes to the default exchange, its body, and its headers
-// with the properties type, correlation-id, reply-to and content-type. Its ID is its message-id,
-// or else a header that is named like id, message-id or event_id.
+// The final state shows a published message under the topic EXCHANGE:KEY, or under KEY if the message
+// goes to the default exchange. It shows the body, the headers, and the properties type,
+// correlation-id, reply-to and content-type. The message's ID is the property message-id, or else a
+// header with a name such as id, message-id or event_id.
+//
 // TLS, transactions, stream queues, basic.get and direct reply-to are not supported.
 package rabbitmqtest
 
@@ -32,6 +36,8 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
+// backend is the RabbitMQ backend. Each run that uses RabbitMQ gets its own queues and exchanges on
+// a shared broker.
 var backend = &op.Backend{Name: "RabbitMQ", Port: 5672, Open: open}
 
 // URL returns the address of the broker for p, in the form amqp://guest:guest@127.0.0.1:PORT/.
@@ -41,27 +47,44 @@ func URL(p *deliverytest.Process) string {
 	return "amqp://guest:guest@" + addr + "/"
 }
 
-// A Message is one that the test sends. Body may hold any bytes.
-// It is persistent.
-// To send it straight to a queue, leave out Exchange, and give the name of the queue as Key.
+// A Message is a persistent AMQP message that the test sends to the service.
+//
+// To send a message straight to a queue, leave Exchange empty, and set Key to the name of the
+// queue.
 type Message struct {
+	// Exchange is the exchange to which the message is published. The empty name stands for the
+	// default exchange.
 	Exchange string `json:",omitempty"`
+
 	// Key is the routing key.
 	Key string
-	// ID is the property message-id.
+
+	// ID is the AMQP property message-id.
 	ID string `json:",omitempty"`
-	// Type, CorrelationID and ReplyTo are the properties with these names.
-	Type          string `json:",omitempty"`
+
+	// Type is the AMQP property type.
+	Type string `json:",omitempty"`
+
+	// CorrelationID is the AMQP property correlation-id.
 	CorrelationID string `json:",omitempty"`
-	ReplyTo       string `json:",omitempty"`
-	// ContentType is application/json by default, if Body is valid JSON.
-	ContentType string            `json:",omitempty"`
-	Headers     map[string]string `json:",omitempty"`
-	Body        string
+
+	// ReplyTo is the AMQP property reply-to.
+	ReplyTo string `json:",omitempty"`
+
+	// ContentType is the AMQP property content-type. It defaults to application/json if Body is
+	// valid JSON.
+	ContentType string `json:",omitempty"`
+
+	// Headers holds the message's headers.
+	Headers map[string]string `json:",omitempty"`
+
+	// Body is the message's payload. It may hold any bytes.
+	Body string
 }
 
-// Sender returns the handler for a program that consumes from RabbitMQ. Call it in Start.
-// The handler waits until the program consumes, and a queue takes the message.
+// Sender returns the handler for a program that consumes from RabbitMQ. Call it in Start. The
+// handler waits until the program has started a consumer and a queue is bound for the message, and
+// then publishes the message.
 func Sender(p *deliverytest.Process) deliverytest.Handler[Message] {
 	host := op.HostOf(p)
 	c, _ := host.Attach(backend)

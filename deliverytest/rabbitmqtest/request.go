@@ -10,15 +10,24 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
-// This file passes on the requests of a client, with the names of the run. It lets no method through that it does not know.
+// This file forwards a client's requests, and adds the run's prefix to the names of queues and
+// exchanges in them. A method that the proxy does not know ends the run, because the method might
+// name a queue outside the run.
 
-// A request is a method of a client. Its decoder stands at the first argument.
+// A request is a method frame from a client while the proxy decodes it.
 type request struct {
+	// The decoder reads the method's arguments, starting with the first argument.
 	*decoder
-	method  method
+
+	// method is the AMQP method that the client calls.
+	method method
+
+	// channel is the number of the AMQP channel on which the request has come.
 	channel uint16
 }
 
+// carryRequests reads the client's requests and forwards them to the broker. It returns when the
+// client's connection ends or must be closed.
 func (x *connection) carryRequests() {
 	for {
 		f, err := x.next(func(frame) bool { return true })
@@ -52,10 +61,13 @@ func (x *connection) carryRequests() {
 	}
 }
 
-// rename returns the frames that the broker gets for a request, which is f. It may set r.err.
+// rename returns the frames that the broker gets for the client's request r, whose original frame
+// is f. The frames have the run's prefix in the names of queues and exchanges, and the test's
+// credentials. rename sets r.err if the request cannot be forwarded.
 func (x *connection) rename(r request, f frame) []frame {
 	one := func(payload fields) []frame { return []frame{payload.on(r.channel)} }
-	start := func() fields { return call(r.method).raw(r.bytes(2)) } // with a field that is reserved
+	// Many methods start with a reserved field of two bytes, which start copies.
+	start := func() fields { return call(r.method).raw(r.bytes(2)) }
 	switch r.method {
 	case connectionStartOk:
 		login := "\x00" + x.uri.Username + "\x00" + x.uri.Password
@@ -120,14 +132,16 @@ func (x *connection) rename(r request, f frame) []frame {
 	return []frame{f}
 }
 
-// queueName reads the name of a queue.
+// queueName reads the name of a queue from r. As AMQP specifies, an empty name stands for the queue
+// that was last declared on the channel.
 func (x *connection) queueName(r request) string {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	return cmp.Or(r.shortString(), x.channel(r.channel).lastQueue)
 }
 
-// editQueue calls f with server.mu held.
+// editQueue calls f with the record of the named queue, which it creates if necessary. It holds
+// server.mu during the call.
 func (x *connection) editQueue(name string, f func(*queue)) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
@@ -137,15 +151,20 @@ func (x *connection) editQueue(name string, f func(*queue)) {
 	f(x.queues[name])
 }
 
-// queueFor and exchangeFor return real names. They may set r.err.
-
+// queueFor returns the name on the broker of the queue that the service calls name. It sets r.err
+// if the result is too long for AMQP.
 func (x *connection) queueFor(r request, name string) string { return checked(r, x.prefix+name, nil) }
 
+// exchangeFor returns the name on the broker of the exchange that the service calls name. It sets
+// r.err if the result is too long for AMQP, or if the run's copy of a built-in exchange cannot be
+// declared.
 func (x *connection) exchangeFor(r request, name string) string {
 	real, err := x.exchange(name)
 	return checked(r, real, err)
 }
 
+// checked returns name unchanged. It adds an error to r.err if err is not nil, or if name exceeds
+// AMQP's limit of 255 bytes.
 func checked(r request, name string, err error) string {
 	if len(name) > 255 {
 		err = errors.New("a name is too long for the prefix of the run")
@@ -154,7 +173,10 @@ func checked(r request, name string, err error) string {
 	return name
 }
 
-// confineExchange returns the arguments with the real name of the exchange that one of them names, or with the anchor.
+// confineExchange returns the arguments of a declaration, with the argument name set to an exchange
+// of this run. name is x-dead-letter-exchange or alternate-exchange. If the client has given the
+// argument, its value gets the run's prefix. Otherwise the value is the anchor exchange, so that no
+// policy on the broker can route messages out of the run.
 func (x *connection) confineExchange(r request, args table, name string) table {
 	real := x.prefix + anchor
 	if given := args.get(name); given != nil {
@@ -163,10 +185,22 @@ func (x *connection) confineExchange(r request, args table, name string) table {
 	return args.with(entry{name: name, kind: textKind, value: []byte(real)})
 }
 
-// The bits of a declaration that exchanges and queues share.
-const passive, durable, noWait = 1, 2, 16
+// These constants are the flags that exchange.declare and queue.declare have in common.
+const (
+	// passive is the flag of a declaration that only checks whether the queue or exchange exists.
+	passive = 1
 
-// thenBind returns a declaration with the given bits, and after it a binding without its last two fields.
+	// durable is the flag of a declaration whose queue or exchange survives a restart of the
+	// broker.
+	durable = 2
+
+	// noWait is the flag of a declaration to which the broker sends no response.
+	noWait = 16
+)
+
+// thenBind returns the frames for a declaration with the flags bits, followed by a binding of the
+// declared queue or exchange. binding lacks its last two fields, the no-wait flag and the
+// arguments, which thenBind adds. A passive declaration gets no binding.
 func (x *connection) thenBind(r request, bits byte, declaration, binding fields) []frame {
 	if bits&passive != 0 {
 		return []frame{declaration.on(r.channel)}
@@ -177,6 +211,9 @@ func (x *connection) thenBind(r request, bits byte, declaration, binding fields)
 	return []frame{declaration.on(r.channel), binding.octet(bits & noWait / noWait).table(nil).on(r.channel)}
 }
 
+// declareExchange records an exchange.declare request, and returns the frames for the broker. The
+// exchange is made auto-delete and is bound to the run's anchor exchange, so that the exchange
+// lasts exactly as long as the run.
 func (x *connection) declareExchange(r request) []frame {
 	const autoDelete = 4
 	reserved := r.bytes(2)
@@ -199,6 +236,8 @@ func (x *connection) declareExchange(r request) []frame {
 		call(exchangeBind).short(0).shortString(x.prefix+anchor).shortString(name).shortString(""))
 }
 
+// declareQueue records a queue.declare request, and returns the frames for the broker. The queue is
+// made to expire when it is unused, and is bound to the run's copy of the default exchange.
 func (x *connection) declareQueue(r request) []frame {
 	const exclusive, autoDelete = 4, 8
 	reserved := r.bytes(2)
@@ -219,7 +258,7 @@ func (x *connection) declareQueue(r request) []frame {
 		q.isPrivate = given == "" || bits&exclusive != 0
 		q.isQuorum = string(args.get("x-queue-type")) == "quorum"
 		if limit := args.get("x-delivery-limit"); q.isQuorum && limit == nil {
-			q.limit = 20 + 1 // the default since version 4
+			q.limit = 20 + 1 // Since RabbitMQ 4, the default limit is 20 redeliveries.
 		} else if q.isQuorum {
 			q.limit = int((&decoder{rest: limit}).number(len(limit))) + 1
 		}
@@ -229,7 +268,9 @@ func (x *connection) declareQueue(r request) []frame {
 			q.deadLetters = &route{string(exchange), string(args.get("x-dead-letter-routing-key"))}
 		}
 	})
-	if bits&exclusive != 0 { // the test could not look at it; newer brokers want all others to be durable
+	// The test could not inspect an exclusive queue, so the queue becomes auto-delete instead. It
+	// also becomes durable, which newer brokers require of every queue that is not exclusive.
+	if bits&exclusive != 0 {
 		bits = bits&^exclusive | autoDelete | durable
 	}
 	args = x.confineExchange(r, args, deadLetterExchange)
@@ -240,7 +281,9 @@ func (x *connection) declareQueue(r request) []frame {
 		call(queueBind).short(0).shortString(real).shortString(x.exchangeFor(r, "")).shortString(name))
 }
 
-// acknowledge passes on an acknowledgement or a rejection, which is f.
+// acknowledge handles the client's basic.ack, basic.reject or basic.nack request r, whose original
+// frame is f. It asks the gate first, unless the request requeues the message. It then records
+// which messages are no longer outstanding, and forwards f.
 func (x *connection) acknowledge(r request, f frame) error {
 	tag := r.number(8)
 	bits := r.octet()
@@ -277,7 +320,7 @@ func (x *connection) acknowledge(r request, f frame) error {
 	x.mu.Unlock()
 	if requeues {
 		x.gate.Requeued(op.Requeue{Limit: limit})
-	} else if r.method != basicAck { // it may come again by a queue for retries
+	} else if r.method != basicAck { // A rejected message may come back later through a retry queue.
 		x.gate.Requeued(op.Requeue{IsDelayed: true})
 	}
 	return x.request(f)

@@ -6,21 +6,32 @@ import (
 	"strings"
 )
 
-// This file follows the bindings of a run, since the broker does not say which queues take a message.
+// This file records the bindings of a run and predicts the routing of messages, because the broker
+// does not report which queues have taken a message.
 
-// A binding leads from an exchange to a queue, or to another exchange.
+// A binding routes messages from an exchange to a queue, or to another exchange.
 type binding struct {
+	// route holds the source exchange, and the binding key or pattern.
 	route
-	target     string
+
+	// target is the name of the queue or exchange that gets the messages.
+	target string
+
+	// toExchange is true if target names an exchange, and false if it names a queue.
 	toExchange bool
 }
 
-// A topology holds the type of each exchange that the service has declared, and its bindings. It is guarded by server.mu.
+// A topology records the exchanges and bindings that the service has declared. It is guarded by
+// server.mu.
 type topology struct {
-	kinds    map[string]string
+	// kinds maps the name of each declared exchange to its type, such as "topic".
+	kinds map[string]string
+
+	// bindings is the set of the current bindings.
 	bindings map[binding]bool
 }
 
+// setBinding records that the binding b has been added, or has been removed if exists is false.
 func (s *server) setBinding(b binding, exists bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -30,8 +41,9 @@ func (s *server) setBinding(b binding, exists bool) {
 	}
 }
 
-// matchingQueues returns the queues that may take a message. It takes each binding of an
-// exchange that does not route by key for a match. The caller holds s.mu.
+// matchingQueues returns the names of the queues that may get a message with the route r, following
+// bindings between exchanges. For an exchange that does not route by key, such as a headers
+// exchange, every binding counts as a match. The caller must hold s.mu.
 func (s *server) matchingQueues(r route) (names []string) {
 	if r.exchange == "" && s.queues[r.key] != nil {
 		return []string{r.key}
@@ -50,13 +62,16 @@ func (s *server) matchingQueues(r route) (names []string) {
 	return names
 }
 
-// storesAll reports whether only quorum queues take a message, which also store a transient one. The caller holds s.mu.
+// storesAll reports whether a message with the route r goes to at least one queue, and only to
+// quorum queues. A quorum queue stores even a transient message durably. The caller must hold s.mu.
 func (s *server) storesAll(r route) bool {
 	names := s.matchingQueues(r)
 	return len(names) > 0 && !slices.ContainsFunc(names, func(name string) bool { return !s.queues[name].isQuorum })
 }
 
-// selects reports whether a binding of an exchange of the given type may take a message with a key.
+// selects reports whether a binding with the binding key pattern may match a message with the
+// routing key key. kind is the type of the binding's exchange. For types other than "direct" and
+// "topic", the result is always true.
 func selects(kind, pattern, key string) bool {
 	switch kind {
 	case "direct":
@@ -97,7 +112,8 @@ func matchesWords(pattern, words []string) bool {
 	return matched[len(words)]
 }
 
-// isBound reports whether a queue has a binding to an exchange. The caller holds s.mu.
+// isBound reports whether the named queue has a binding to the named exchange, with any key. The
+// caller must hold s.mu.
 func (s *server) isBound(queue, exchange string) bool {
 	for b := range s.bindings {
 		if b.target == queue && b.exchange == exchange && !b.toExchange {
@@ -107,7 +123,8 @@ func (s *server) isBound(queue, exchange string) bool {
 	return false
 }
 
-// topicsOf returns those for which a queue is bound. The caller holds s.mu.
+// topicsOf returns the bindings of the named queue, each in the form "EXCHANGE:KEY". The caller
+// must hold s.mu.
 func (s *server) topicsOf(queue string) (topics []string) {
 	for b := range s.bindings {
 		if b.target == queue && !b.toExchange {
@@ -117,14 +134,16 @@ func (s *server) topicsOf(queue string) (topics []string) {
 	return topics
 }
 
-// getsDeadLetters reports whether a queue takes what a consumer rejects in another. The caller holds s.mu.
+// getsDeadLetters reports whether the named queue gets the messages that a consumer rejects in
+// another queue. The caller must hold s.mu.
 func (s *server) getsDeadLetters(queue string) bool {
 	for name, q := range s.queues {
 		if name == queue || !q.isConsumed || q.deadLetters == nil {
 			continue
 		}
 		keys := []string{q.deadLetters.key}
-		if keys[0] == "" { // a message keeps its own
+		// Without x-dead-letter-routing-key, a message keeps its original routing key.
+		if keys[0] == "" {
 			keys[0] = name
 			for b := range s.bindings {
 				if b.target == name {

@@ -16,17 +16,21 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
-// This file keeps a run apart from all else on the broker.
+// This file isolates a run from everything else on the broker.
 //
-// Each name gets the prefix of the run, and the built-in exchanges are replaced by copies.
-// A policy could still lead a message out of the prefix, through a dead-letter or an alternate
-// exchange. An argument overrides a policy, so each queue and exchange has one.
+// The name of each queue and exchange gets the run's prefix, and the run has its own copies of the
+// built-in exchanges. A policy on the broker could still route a message out of the run, through a
+// dead-letter exchange or an alternate exchange. An argument of a declaration overrides a policy,
+// so each queue and exchange is declared with such an argument.
 //
-// A killed test leaves nothing: queues expire, and exchanges delete themselves with their last
-// binding. Until then each is bound to the anchor, which lives as long as the test's connection.
+// A killed test leaves nothing behind: its queues expire, and its exchanges are deleted
+// automatically when their last binding goes. Until then each exchange is bound to the anchor
+// exchange, which lasts as long as the test's own connection.
 
+// variable is the name of the environment variable that holds the URL of the broker.
 const variable = "DELIVERYTEST_RABBITMQ"
 
+// howToStart is the advice that follows the error about a missing broker URL.
 const howToStart = `Start a server with
 
 	docker run -d --rm -p 127.0.0.1:5673:5672 rabbitmq:4
@@ -34,16 +38,28 @@ const howToStart = `Start a server with
 and set ` + variable + `=amqp://guest:guest@127.0.0.1:5673/`
 
 const (
-	// These names follow the prefix. The anchor routes nothing.
-	anchor, nameless = "(anchor)", "(default)"
+	// anchor, after the run's prefix, is the name of an exchange and of an exclusive queue that
+	// last as long as the test's own connection. The anchor exchange routes no messages, and the
+	// bindings to it keep the run's auto-delete exchanges alive.
+	anchor = "(anchor)"
 
+	// nameless, after the run's prefix, is the name of the run's copy of the default exchange,
+	// whose own name is empty.
+	nameless = "(default)"
+
+	// deadLetterExchange is the queue argument that names the exchange for rejected and expired
+	// messages.
 	deadLetterExchange = "x-dead-letter-exchange"
-	alternateExchange  = "alternate-exchange"
 
+	// alternateExchange is the exchange argument that names the exchange for unroutable messages.
+	alternateExchange = "alternate-exchange"
+
+	// expiry is the time after which the broker deletes an unused queue of a run, in case the test
+	// was killed.
 	expiry = time.Minute
 )
 
-// builtIn holds the type of each exchange that a broker has from the start.
+// builtIn maps the name of each exchange that every broker predeclares to the exchange's type.
 var builtIn = map[string]string{
 	"":            "direct",
 	"amq.direct":  "direct",
@@ -53,40 +69,64 @@ var builtIn = map[string]string{
 	"amq.match":   "headers",
 }
 
-// A server is the part of the broker that one run has.
+// A server is one run's share of a real RabbitMQ broker: the queues and exchanges whose names have
+// the run's prefix.
 type server struct {
-	uri    amqp.URI
+	// uri holds the broker's address, credentials and virtual host.
+	uri amqp.URI
+
+	// prefix starts the real name of each queue and exchange of the run. It contains a random part.
 	prefix string
-	conn   *amqp.Connection
-	// renewed is closed when the goroutine that renews the queues has ended.
+
+	// conn is the test's own connection. It bypasses the proxies, and gets no faults.
+	conn *amqp.Connection
+
+	// renewed is closed when [server.renew], which keeps the run's queues from expiring, has
+	// returned.
 	renewed chan struct{}
 
-	// adminMu guards the test's own channel, and copies, which holds the built-in exchanges that it has made.
-	adminMu    sync.Mutex
-	admin      *amqp.Channel
-	returns    chan amqp.Return
+	// adminMu guards admin, returns and hasBuiltIn.
+	adminMu sync.Mutex
+
+	// admin is the test's own channel on conn, in confirm mode.
+	admin *amqp.Channel
+
+	// returns receives the test's messages that the broker returns as unroutable.
+	returns chan amqp.Return
+
+	// hasBuiltIn holds the names of the built-in exchanges for which the run's copy has been
+	// declared.
 	hasBuiltIn map[string]bool
 
+	// mu guards the fields below, and the mutable fields of each [client] and [channel].
 	mu sync.Mutex
-	// queues holds those of the service, by the names that it knows.
+
+	// queues holds the service's queues by the names that the service knows, without the prefix.
 	queues map[string]*queue
-	// published holds the routes that processes have sent to.
+
+	// published holds the routes to which the processes under test have published.
 	published map[route]bool
-	// alternates holds the alternate exchange of each exchange that has one.
+
+	// alternates maps the name of each exchange that has an alternate exchange to the name of the
+	// alternate exchange.
 	alternates map[string]string
+
 	topology
 	ledger
 }
 
 var _ op.DeadLetterCounter = (*server)(nil)
 
+// open connects to the broker that DELIVERYTEST_RABBITMQ names, and declares the anchor queue and
+// exchange of a new run.
 func open() (op.Server, error) {
 	address := os.Getenv(variable)
 	if address == "" {
 		return nil, errors.New(variable + " is not set. " + howToStart)
 	}
 	uri, err := amqp.ParseURI(address)
-	if err != nil || uri.Scheme != "amqp" { // the error may quote the password
+	// The parser's error is not shown, because it may quote the password.
+	if err != nil || uri.Scheme != "amqp" {
 		return nil, errors.New(variable + " must have the form amqp://USER:PASSWORD@HOST:PORT/VHOST, without TLS")
 	}
 	s := &server{
@@ -121,15 +161,18 @@ func open() (op.Server, error) {
 	return s, nil
 }
 
+// randomName returns 16 random hexadecimal digits.
 func randomName() string {
 	random := make([]byte, 8)
 	rand.Read(random)
 	return hex.EncodeToString(random)
 }
 
+// address returns the broker's address in the form HOST:PORT.
 func (s *server) address() string { return net.JoinHostPort(s.uri.Host, fmt.Sprint(s.uri.Port)) }
 
-// renew keeps the queues without a consumer from expiring, as long as the connection is open.
+// renew regularly redeclares the run's queues, so that a queue without a consumer does not expire
+// during the run. It returns when closed reports the end of the test's own connection.
 func (s *server) renew(closed chan *amqp.Error) {
 	defer close(s.renewed)
 	ticker := time.NewTicker(expiry / 4)
@@ -163,7 +206,8 @@ func (s *server) Close() error {
 	return errors.Join(errs...)
 }
 
-// do calls f with the test's own channel. A method that fails closes that, so it may have to open another.
+// do calls f with the test's own AMQP channel, and holds s.adminMu during the call. The broker
+// closes a channel when a request on it fails, so do opens a new channel if necessary.
 func (s *server) do(f func(*amqp.Channel) error) error {
 	s.adminMu.Lock()
 	defer s.adminMu.Unlock()
@@ -181,12 +225,16 @@ func (s *server) do(f func(*amqp.Channel) error) error {
 	return f(s.admin)
 }
 
+// isNotFound reports whether err is the broker's error for a queue or an exchange that does not
+// exist.
 func isNotFound(err error) bool {
 	var amqpErr *amqp.Error
 	return errors.As(err, &amqpErr) && amqpErr.Code == amqp.NotFound
 }
 
-// exchange returns the real name of an exchange.
+// exchange returns the name on the broker of the exchange that the service calls name. For a
+// built-in exchange such as amq.topic, it first declares the run's own copy, if the copy does not
+// exist yet.
 func (s *server) exchange(name string) (string, error) {
 	real := s.prefix + name
 	if name == "" {
@@ -208,7 +256,8 @@ func (s *server) exchange(name string) (string, error) {
 	})
 }
 
-// shown returns text with the names that the service knows.
+// shown returns text with the run's prefix removed from the names of queues and exchanges, so that
+// the service sees the names that it has used.
 func (s *server) shown(text string) string {
 	return strings.NewReplacer(s.prefix+nameless, "", s.prefix, "").Replace(text)
 }

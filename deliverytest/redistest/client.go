@@ -10,20 +10,31 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
-// A client stands for all connections of one process.
+// A client is the Redis proxy for one process. It serves all connections of the process.
 type client struct {
 	*server
-	gate   op.Gate
-	addr   *net.TCPAddr
+
+	// gate decides which of the process's operations get a fault.
+	gate op.Gate
+
+	// addr is the address of the proxy, which a cluster client is given as the address of the only
+	// node.
+	addr *net.TCPAddr
+
+	// naming turns the process's keys into key patterns.
 	naming atomic.Pointer[naming]
-	// seedDB is the database that Seed has selected.
+
+	// seedDB is the number of the database that a SELECT passed to [Seed] has selected.
 	seedDB atomic.Int64
 }
 
 var _ op.Locker = (*client)(nil)
 
-// lockOf returns the family of a key that r tries to take. Or it returns that of a lock
-// which c has taken, and which r deletes without a look at who holds it by now.
+// lockOf returns the values of [op.Operation.Lock] and [op.Operation.Unlocks] for r.
+//
+// If r tries to take a lock, as with SET NX, lockOf returns the lock's key pattern and false. If r
+// deletes an expiring lock that this process has taken, without checking who holds the lock by now,
+// lockOf returns the lock's key pattern and true. Otherwise the key pattern is "".
 func (c *client) lockOf(r request) (keyPattern string, unlocks bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -54,7 +65,7 @@ func (c *client) Release(keyPattern string) error {
 	return nil
 }
 
-// lacksScript reports whether cmd names a script that the server does not have.
+// lacksScript reports whether cmd is an EVALSHA for a script that the server has not loaded.
 func (s *server) lacksScript(cmd cmd) (bool, error) {
 	if !strings.HasPrefix(cmd.verb, "EVALSHA") || len(cmd.words) < 2 {
 		return false, nil
@@ -65,7 +76,8 @@ func (s *server) lacksScript(cmd cmd) (bool, error) {
 	return exists.count() == 0, err
 }
 
-// maySeed reports whether c is the first process to ask, on a server that has started empty.
+// maySeed reports whether this process's calls of [Seed] take effect. They do only for the first
+// process that calls Seed, and only on a server that has started empty rather than as a copy.
 func (c *client) maySeed() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -75,6 +87,8 @@ func (c *client) maySeed() bool {
 	return c.seeder == c
 }
 
+// seed runs one command of [Seed], without asking the gate. It does nothing if another process has
+// seeded the server, or if the server is a copy.
 func (c *client) seed(words []string) error {
 	if len(words) == 0 {
 		return errors.New("it needs a command")

@@ -8,20 +8,27 @@ import (
 	"time"
 )
 
-// patience limits each wait for the server.
+// patience is the timeout for each wait for the Redis server.
 const patience = time.Minute
 
+// errClosed is the error for a connection that the Redis server has closed.
 var errClosed = errors.New("the server has closed a connection")
 
-// A conn is a connection to the real server. One goroutine at a time may use it.
+// A conn is a client connection to a Redis server. Only one goroutine at a time may use it.
 type conn struct {
+	// socket is the network connection to the server.
 	socket net.Conn
-	// values has all that the server sends, in order. It is closed at the end of that.
+
+	// values receives every reply and push message from the server, in order. It is closed when the
+	// connection ends.
 	values chan value
-	// pushes collects what has come between the replies, until its user takes it.
+
+	// pushes collects the push messages that have arrived between replies, until [conn.takePushes]
+	// removes them.
 	pushes []value
 }
 
+// dial connects to a Redis server, and starts a goroutine that reads the server's values.
 func dial(network, address string) (*conn, error) {
 	socket, err := net.DialTimeout(network, address, patience)
 	if err != nil {
@@ -39,12 +46,14 @@ func dial(network, address string) (*conn, error) {
 	return c, nil
 }
 
+// close closes the connection, and waits until its reading goroutine has ended.
 func (c *conn) close() {
 	c.socket.Close()
 	for range c.values {
 	}
 }
 
+// send writes commands to the server as one pipeline, without waiting for their replies.
 func (c *conn) send(commands ...[]string) error {
 	var request []byte
 	for _, words := range commands {
@@ -55,7 +64,7 @@ func (c *conn) send(commands ...[]string) error {
 	return err
 }
 
-// next returns the next value, which may be a push.
+// next waits for the next value from the server, which may be a reply or a push message.
 func (c *conn) next() (value, error) {
 	timer := time.NewTimer(patience)
 	defer timer.Stop()
@@ -70,7 +79,8 @@ func (c *conn) next() (value, error) {
 	}
 }
 
-// exchange returns the reply to each command.
+// exchange sends commands as one pipeline, and returns the reply to each command. Push messages
+// that arrive in between are kept in c.pushes.
 func (c *conn) exchange(commands ...[]string) (replies []value, err error) {
 	if err := c.send(commands...); err != nil {
 		return nil, err
@@ -88,7 +98,8 @@ func (c *conn) exchange(commands ...[]string) (replies []value, err error) {
 	return replies, nil
 }
 
-// ask returns the reply to one command.
+// ask sends one command, and returns the reply. An error reply from Redis is returned as a value,
+// not as an error.
 func (c *conn) ask(words ...string) (value, error) {
 	replies, err := c.exchange(words)
 	if err != nil {
@@ -97,7 +108,8 @@ func (c *conn) ask(words ...string) (value, error) {
 	return replies[0], nil
 }
 
-// do is ask for a command that must not fail.
+// do sends one command, and returns the reply. Unlike [conn.ask], it returns an error for an error
+// reply from Redis.
 func (c *conn) do(words ...string) (value, error) {
 	reply, err := c.ask(words...)
 	if err == nil && reply.isFailure() {
@@ -106,7 +118,8 @@ func (c *conn) do(words ...string) (value, error) {
 	return reply, err
 }
 
-// askAll returns all that the server sends for a command which has no single reply.
+// askAll sends a command that may get any number of replies, such as UNSUBSCRIBE, and returns all
+// values that the server sends for the command. The reply to a following PING marks their end.
 func (c *conn) askAll(words ...string) (values []value, err error) {
 	if err := c.send(words, []string{"PING"}); err != nil {
 		return nil, err
@@ -120,6 +133,7 @@ func (c *conn) askAll(words ...string) (values []value, err error) {
 	}
 }
 
+// takePushes returns the push messages that have been collected, and empties c.pushes.
 func (c *conn) takePushes() (pushes []value) {
 	pushes = c.pushes
 	c.pushes = nil

@@ -13,25 +13,38 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
-// This file reads what keys hold, and turns that into rows.
+// This file reads the values of keys, and converts them to rows of the final state.
 
-// A reader is the command for the data of one type. The key goes between its verb and its other arguments.
+// A reader describes the Redis command that reads the whole value of a key of one type.
 type reader struct {
-	typeName, verb string
-	more           []string
+	// typeName is the type as the TYPE command reports it, such as "hash". The empty name matches
+	// any type.
+	typeName string
+
+	// verb is the name of the command, such as "HGETALL". The key is the command's first argument.
+	verb string
+
+	// more holds the command's arguments after the key.
+	more []string
 }
 
-// readers ends with the one for any other type.
+// A module's type has been read with DUMP.
 var readers = []reader{
 	{"string", "GET", nil}, {"hash", "HGETALL", nil}, {"set", "SMEMBERS", nil}, {"list", "LRANGE", []string{"0", "-1"}},
 	{"zset", "ZRANGE", []string{"0", "-1", "WITHSCORES"}}, {"stream", "XRANGE", []string{"-", "+"}}, {"", "DUMP", nil},
 }
 
-// reading returns the commands whose replies [contentsOf] takes. They belong in a transaction, in which no key expires.
-// Redis 6.0 may let one expire even there, so TYPE comes last: a key that still exists then has existed for all earlier reads.
+// reading returns the commands that read the value, the time to live and the type of each key.
+// [contentsOf] decodes their replies.
 //
-// The type of a key is not known yet, so all readers are sent, and those for other types fail. A script could choose the
-// right one. But older servers, such as Redis 7.0, read the clock again when a script starts, so a key could expire before it is read.
+// The commands belong in a transaction, during which no key expires. Redis 6.0 may let a key expire
+// even in a transaction, so TYPE comes last: a key that still exists then has existed for all
+// earlier reads.
+//
+// The type of a key is not known in advance, so the commands of all [readers] are sent, and the
+// commands for the wrong types fail. A Lua script could choose the right command. But older
+// servers, such as Redis 7.0, read the clock again when a script starts, so a key could expire
+// before the script reads it.
 func reading(keys []key) (commands [][]string) {
 	for _, k := range keys {
 		commands = append(commands, selecting(k.db))
@@ -43,15 +56,19 @@ func reading(keys []key) (commands [][]string) {
 	return commands
 }
 
-// A content is what a key holds.
+// A content is the value and the expiry of a Redis key.
 type content struct {
-	// row is "" if there is no such key.
+	// row is the key's row in the final state, as a JSON object. It is "" if the key does not
+	// exist.
 	row string
-	// deadline is zero for a key that stays. Any other does not expire before it.
+
+	// deadline is the earliest time at which the key may expire. It is zero for a key without an
+	// expiry.
 	deadline time.Time
 }
 
-// contentsOf decodes the replies to [reading], which was sent after the given time.
+// contentsOf decodes the replies to the commands of [reading] into the content of each key. sent is
+// a time before the commands were sent, from which the keys' deadlines are computed.
 func contentsOf(keys []key, replies []value, sent time.Time) (map[key]content, error) {
 	contents := map[key]content{}
 	for _, k := range keys {
@@ -81,7 +98,8 @@ func contentsOf(keys []key, replies []value, sent time.Time) (map[key]content, e
 	return contents, nil
 }
 
-// encode returns the JSON of a row, which has only texts, finite numbers and collections of those.
+// encode returns row as JSON. Encoding cannot fail, because a row holds only strings, booleans,
+// finite numbers, and lists and maps of such values.
 func encode(row map[string]any) string {
 	encoded, err := json.Marshal(row)
 	if err != nil {
@@ -90,6 +108,8 @@ func encode(row map[string]any) string {
 	return string(encoded)
 }
 
+// jsonOf converts data, the reply of the [reader] for the Redis type typeName, to a value that can
+// be encoded as JSON.
 func jsonOf(typeName string, data value) any {
 	switch texts := data.texts(); typeName {
 	case "string":
@@ -109,12 +129,13 @@ func jsonOf(typeName string, data value) any {
 			entries = append(entries, objectOf(idAndFields.items[1].texts(), scalarOf))
 		}
 		return entries
-	default: // the type of a module
+	default: // A module's type has been read with DUMP.
 		return state.TextOf([]byte(data.text))
 	}
 }
 
-// flatten returns the members and scores of a sorted set in turn. RESP3 has them in pairs.
+// flatten returns the members and scores of a sorted set as one list: member, score, member, score.
+// RESP2 sends them in that form, but RESP3 sends a list of pairs.
 func flatten(data value) (texts []string) {
 	for _, item := range data.items {
 		if item.kind == array {
@@ -126,6 +147,7 @@ func flatten(data value) (texts []string) {
 	return texts
 }
 
+// listOf converts each text with [scalarOf].
 func listOf(texts []string) (list []any) {
 	for _, text := range texts {
 		list = append(list, scalarOf(text))
@@ -133,6 +155,8 @@ func listOf(texts []string) (list []any) {
 	return list
 }
 
+// objectOf converts a list of alternating names and values to a map, and applies convert to each
+// value.
 func objectOf(pairs []string, convert func(string) any) map[string]any {
 	object := map[string]any{}
 	for i := 0; i+1 < len(pairs); i += 2 {
@@ -141,9 +165,11 @@ func objectOf(pairs []string, convert func(string) any) map[string]any {
 	return object
 }
 
+// number matches a decimal number that is also a valid JSON number, such as 12 or -0.5 but not 007.
 var number = regexp.MustCompile(`^-?(?:0|[1-9]\d{0,18})(?:\.\d+)?$`)
 
-// scalarOf keeps a counter a number, so that a report can call it too high or too low.
+// scalarOf converts a Redis string to a JSON value. A text such as "12" becomes a number, so that a
+// report can say that a counter is too high or too low. Any other text stays a string.
 func scalarOf(text string) any {
 	if number.MatchString(text) {
 		return json.Number(text)
@@ -151,7 +177,8 @@ func scalarOf(text string) any {
 	return state.TextOf([]byte(text))
 }
 
-// scoreOf evens out the number of digits, which differs between versions.
+// scoreOf converts the score of a sorted set's member to a number, because versions of Redis print
+// the same score with different numbers of digits. An infinite score stays a string.
 func scoreOf(text string) any {
 	if score, err := strconv.ParseFloat(text, 64); err == nil && !math.IsInf(score, 0) {
 		return score
@@ -159,7 +186,9 @@ func scoreOf(text string) any {
 	return text
 }
 
-// withoutCachedCount clears the part of a HyperLogLog that a read changes.
+// withoutCachedCount returns the raw value of a HyperLogLog with its cached cardinality set to
+// zero, because even the read command PFCOUNT changes that field. Any other string is returned
+// unchanged.
 func withoutCachedCount(raw string) string {
 	const from, to = 8, 16
 	if len(raw) < to || !strings.HasPrefix(raw, "HYLL") || raw[5:from] != "\x00\x00\x00" {

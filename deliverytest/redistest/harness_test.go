@@ -9,7 +9,7 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
-// This file lets tests talk to a real server through its proxy.
+// This file has helpers with which tests send commands to a real Redis server through its proxy.
 
 func needServer(t *testing.T) {
 	t.Helper()
@@ -37,14 +37,22 @@ func closeLater(t *testing.T, s op.Server) {
 	})
 }
 
-// A gate records what it is told. decide may be nil.
+// A gate is an [op.Gate] that records the operations, responses and errors that a proxy reports.
 type gate struct {
+	// decide returns the verdict on an operation. If decide is nil, every operation passes.
 	decide func(op.Operation) op.Verdict
 
-	mu         sync.Mutex
+	// mu guards the fields below.
+	mu sync.Mutex
+
+	// operations holds each operation whose response the proxy has reported.
 	operations []op.Operation
-	responses  []op.Response
-	refusals   []string
+
+	// responses holds the response to the operation with the same index in operations.
+	responses []op.Response
+
+	// refusals holds the argument of each call of Refuse.
+	refusals []string
 }
 
 func (g *gate) Before(o op.Operation) (op.Verdict, op.After) {
@@ -70,11 +78,18 @@ func (g *gate) Refuse(why string) {
 	g.refusals = append(g.refusals, why)
 }
 
-// A process has one connection.
+// A process plays the part of a process under test. It has its own proxy and gate, and one
+// connection to the proxy.
 type process struct {
+	// t is the test that fails if a command cannot be sent.
 	t *testing.T
+
 	*gate
+
+	// link is the listening side of the process's proxy.
 	link *op.Link
+
+	// conn is the process's connection to the proxy.
 	conn *conn
 }
 
@@ -102,7 +117,8 @@ func newProcess(t *testing.T, s op.Server, decide func(op.Operation) op.Verdict)
 
 func (p *process) client() *client { return p.link.Client.(*client) }
 
-// commandsOf splits a text at semicolons and spaces.
+// commandsOf splits a text such as "SET a 1; GET a" into commands at semicolons, and each command
+// into words at spaces.
 func commandsOf(text string) (commands [][]string) {
 	for _, line := range strings.Split(text, ";") {
 		commands = append(commands, strings.Fields(line))
@@ -110,7 +126,8 @@ func commandsOf(text string) (commands [][]string) {
 	return commands
 }
 
-// send sends the commands as one pipeline, and returns their replies.
+// send sends commands, a text such as "SET a 1; GET a", as one pipeline. It returns the replies in
+// the same form, such as "OK; 1".
 func (p *process) send(commands string) string {
 	p.t.Helper()
 	replies, err := p.conn.exchange(commandsOf(commands)...)
@@ -127,7 +144,8 @@ func (p *process) expect(commands, want string) {
 	}
 }
 
-// show has only the first word of an error.
+// show formats replies as text, joined by between. An error is shown only by its first word, such
+// as "ERR".
 func show(values []value, between string) string {
 	var texts []string
 	for _, v := range values {
@@ -144,7 +162,8 @@ func show(values []value, between string) string {
 	return strings.Join(texts, between)
 }
 
-// each describes the steps so far.
+// each calls describe for each recorded operation and its response, and joins the results with
+// commas.
 func (g *gate) each(describe func(op.Operation, op.Response) string) string {
 	g.mu.Lock()
 	defer g.mu.Unlock()

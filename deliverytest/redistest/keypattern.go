@@ -6,25 +6,38 @@ import (
 	"strings"
 )
 
-// A key is a name in one of the numbered databases.
+// A key identifies a Redis key on a server.
 type key struct {
-	db   int
+	// db is the number of the key's database, as SELECT takes it.
+	db int
+
+	// name is the key's name, which may hold any bytes.
 	name string
 }
 
-// A naming gives keys the names that they have in each run.
-type naming struct{ isWord func(string) bool }
+// A naming turns Redis keys into key patterns, such as "lock:order:*" for "lock:order:17". Unlike a
+// key, a key pattern is the same in every run.
+type naming struct {
+	// isWord reports whether a part of a key is a fixed word rather than an ID, as [op.Host.IsWord]
+	// does.
+	isWord func(string) bool
+}
 
 var (
-	// part matches a part of a key, or what divides two.
+	// part matches either one divider, such as ":", or the text of a key between two dividers.
 	part = regexp.MustCompile(`[^` + dividers + `]+|.`)
-	// stars matches parts in a row that are no words. Their number may vary, since an ID may hold a divider.
+
+	// stars matches several stars in a key pattern that only dividers separate, such as "*.*.*".
+	// They are merged into one star, because an ID may itself contain a varying number of dividers.
 	stars = regexp.MustCompile(`\*(?:[` + dividers + `]+\*)+`)
 )
 
+// dividers holds the characters that separate the parts of a Redis key.
 const dividers = `:/|.{}#=@`
 
-// keyPattern returns the name of k, with a star for each part that is no word.
+// keyPattern returns the name of k with a star in place of each part that is not a fixed word, such
+// as "lock:order:*" for "lock:order:17". For a key outside database 0, it appends "@" and the
+// number of the database.
 func (n *naming) keyPattern(k key) string {
 	parts := part.FindAllString(k.name, -1)
 	for i, text := range parts {
@@ -46,7 +59,9 @@ func (n *naming) keyPattern(k key) string {
 	return keyPattern
 }
 
-// leadingWords returns "order_lock_" for "order_lock_17". It suits only the start of a key, since a random token may begin like a word.
+// leadingWords returns the fixed words at the start of text, with the "-" or "_" that follows each
+// word, such as "order_lock_" for "order_lock_17". It is used only for the first part of a key,
+// because a random token in a later part may happen to begin like a word.
 func (n *naming) leadingWords(text string) (words string) {
 	for {
 		end := strings.IndexAny(text, "-_")

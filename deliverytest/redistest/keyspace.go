@@ -11,42 +11,66 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
-// source starts the names of the tables in a result.
+// source is the prefix for the names of Redis's tables in the final state, as in "redis:lock:*".
 const source = "redis:"
 
-// A keyspace remembers each key as it was last written, also after it has expired.
+// A keyspace is the proxy's record of a server's keys, from which the final state is made. It keeps
+// each key as the key was last written, even after the key has expired.
 //
-// The server's notifications tell what a request has changed, even if that is a script which does not declare its keys.
+// The server's keyspace notifications tell which keys a request has changed, even if the request is
+// a script that does not declare its keys.
 type keyspace struct {
+	// entries holds the record of each key that has been written and not deleted.
 	entries map[key]entry
-	// published holds the rows for the messages of scripts and transactions, by their source. Those are no steps of their own.
+
+	// published holds a row for each message that a script or a transaction has published, by the
+	// name of the row's table. Such a message is not an operation of its own, so the gate does not
+	// record it.
 	published map[string][]string
 }
 
+// An entry is the proxy's record of one Redis key.
 type entry struct {
 	content
+
+	// keyPattern is the key's pattern, such as "lock:order:*", which names the key's table in the
+	// final state.
 	keyPattern string
-	use        use
-	// holder is the process that has taken it with SET NX, if any.
+
+	// use says how commands have used the key since the key was last changed.
+	use use
+
+	// holder is the process that has taken the key as a lock, with SET NX or SETNX. It is nil for
+	// any other key.
 	holder *client
 }
 
-// A use is the most that has been done with a key since its last change.
+// A use says how commands have used a key since the key was last changed. A higher value is
+// stronger evidence that a process is waiting for the key to expire.
 type use int
 
 const (
-	unused    use = iota
-	read          // a command has looked at it
-	contested     // one that may write has left it as it is
+	// unused means that no command has named the key since its last change.
+	unused use = iota
+
+	// read means that a read command, such as GET, has looked at the key.
+	read
+
+	// contested means that a write command has named the key but left it unchanged, as a failed SET
+	// NX does.
+	contested
 )
 
+// expires reports whether the key has an expiry.
 func (e entry) expires() bool { return !e.deadline.IsZero() }
 
+// mayHaveExpired reports whether the key's deadline has passed at the time now.
 func (e entry) mayHaveExpired(now time.Time) bool { return e.expires() && !now.Before(e.deadline) }
 
 func newKeyspace() keyspace { return keyspace{map[key]entry{}, map[string][]string{}} }
 
-// clone returns what a run starts from. It lacks what the processes of s have done with the keys.
+// clone returns a copy of s for a new run to start from. The copy does not record how processes
+// have used the keys, or which processes hold locks.
 func (s keyspace) clone() keyspace {
 	c := newKeyspace()
 	for k, e := range s.entries {
@@ -58,6 +82,7 @@ func (s keyspace) clone() keyspace {
 	return c
 }
 
+// rows returns the sorted rows of each Redis table in the final state, by the table's name.
 func (s keyspace) rows() map[string][]string {
 	tables := map[string][]string{}
 	for _, e := range s.entries {
@@ -72,6 +97,8 @@ func (s keyspace) rows() map[string][]string {
 	return tables
 }
 
+// markUsed records that a command has used the given keys in the way u, unless a stronger use is
+// recorded already.
 func (s keyspace) markUsed(keys []key, u use) {
 	for _, k := range keys {
 		if e, exists := s.entries[k]; exists {
@@ -81,18 +108,35 @@ func (s keyspace) markUsed(keys []key, u use) {
 	}
 }
 
-// An effect is what the server has told of a request.
+// An effect is what a request has done, according to the server's keyspace notifications and
+// published messages.
 type effect struct {
-	// changed holds the keys that it has written or deleted, and assigned those that have got a whole new string.
-	changed, assigned map[key]bool
-	messages          []message
+	// changed holds the keys that the request has written or deleted.
+	changed map[key]bool
+
+	// assigned is true for each key whose whole value the request has replaced by a string, as SET
+	// does.
+	assigned map[key]bool
+
+	// messages holds the messages that the request has published.
+	messages []message
 }
 
-type message struct{ channel, body string }
+// A message is a Redis Pub/Sub message.
+type message struct {
+	// channel is the channel to which the message was published.
+	channel string
 
+	// body is the message's payload.
+	body string
+}
+
+// keyEvent matches the channel of a keyspace notification, such as "__keyevent@0__:set". Its groups
+// are the number of the database and the name of the event.
 var keyEvent = regexp.MustCompile(`^__keyevent@(\d+)__:(.*)$`)
 
-// effectOf reads what a subscriber to all channels has got.
+// effectOf returns the effect that is described by the push messages of a connection which
+// subscribes to all channels. It ignores notifications about the expiry of keys.
 func effectOf(pushes []value) effect {
 	e := effect{changed: map[key]bool{}, assigned: map[key]bool{}}
 	for _, p := range pushes {
@@ -113,13 +157,16 @@ func effectOf(pushes []value) effect {
 	return e
 }
 
-// record is told of a request of c that may write. contents holds the keys that it names, and those that it has changed.
+// record updates s after the process c has made the request r, which may write. did is the
+// request's effect. contents holds the new content of each key that r names or has changed.
 func (s keyspace) record(c *client, r request, did effect, contents map[key]content) {
 	now := time.Now()
 	naming := c.naming.Load()
 	for _, cmd := range r.commands {
 		s.markUsed(cmd.keys, cmd.use())
-		switch cmd.verb { // a flush has no notification, nor has the deletion of a key that has expired
+		// The server sends no notification for a flush, or for the deletion of a key that has
+		// already expired.
+		switch cmd.verb {
 		case "DEL", "UNLINK", "GETDEL":
 			for _, k := range cmd.keys {
 				if contents[k].row == "" {
@@ -132,7 +179,8 @@ func (s keyspace) record(c *client, r request, did effect, contents map[key]cont
 	}
 	for k, content := range contents {
 		switch old := s.entries[k]; {
-		case content.row == "" && !did.changed[k] && old.mayHaveExpired(now): // it stays as it was last written
+		case content.row == "" && !did.changed[k] && old.mayHaveExpired(now):
+			// An expired key stays in the final state as it was last written.
 		case content.row == "":
 			delete(s.entries, k)
 		case !did.changed[k]:
@@ -149,11 +197,18 @@ func (s keyspace) record(c *client, r request, did effect, contents map[key]cont
 	}
 }
 
-// longestLock is the most time that a lock has left. A key with more is a claim that is meant to last.
+// longestLock is the longest remaining time to live for which a key may count as a lock. A key with
+// more time left is taken for a deduplication record that is meant to last, and the test never
+// makes such a key expire.
 const longestLock = time.Hour
 
-// blockingKeys returns the keys that expire soon, and for which somebody may be waiting.
-// A key that was only read may as well be a mark or a cache, so they include at most one such, and only if there is no other.
+// blockingKeys returns the keys that expire within [longestLock], and for whose expiry a process
+// may be waiting.
+//
+// It returns all such keys that a write command has left unchanged, as a failed SET NX does. If
+// there are none, it returns the key that expires first among the keys that were only read. It
+// returns only one such key, because a key that was only read may just as well be a deduplication
+// record or a cache entry.
 func (s keyspace) blockingKeys(now time.Time) []key {
 	byUse := map[use][]key{}
 	for k, e := range s.entries {

@@ -8,21 +8,25 @@
 //		return orders.NewConsumer(client).Handle, nil
 //	},
 //
-// Each run has a server of its own: redis-server or valkey-server from PATH, or
-// the binary that the variable DELIVERYTEST_REDIS_SERVER names.
+// Each run has its own server. The server's program is redis-server or valkey-server from PATH, or
+// the binary that the environment variable DELIVERYTEST_REDIS_SERVER names.
 //
-// Each command is a step, and so is each script and each transaction. Its name has the family of
-// its first key, in which a star stands for what is no word: "SET lock:order:*". A family
-// in another database than 0 ends in that number, as "lock:order:*@2" does.
+// Each command, script and transaction is one operation. The operation's name contains the key
+// pattern of its first key, as in "SET lock:order:*". In a key pattern, a star replaces each part of
+// the key that is not a fixed word, such as an ID. For a key outside database 0, the pattern ends
+// with the number of the database, as in "lock:order:*@2".
 //
-// In results, each family is a table such as "redis:lock:order:*", with a row for each key.
-// To leave out a cache or a counter, list "redis:cache:*" in Ignore. A key that has
-// expired stays in the result until it is written or deleted, so that no result depends on timing.
+// The final state has a table for each key pattern, such as "redis:lock:order:*", with a row for each
+// key. To leave out a cache or a counter, list its table in Ignore, as in "redis:cache:*". An expired
+// key stays in the final state until the key is written or deleted, so that the final state does not
+// depend on timing.
 //
-// If a message cannot be handled after a fault, the keys in its way expire, unless they have more
-// than an hour left. So the lock of a crashed process ends, and a claim for a day does not.
+// If the service cannot handle a message after a fault, the test makes the keys that block the
+// service expire, unless they have more than an hour left. So the lock of a crashed process ends,
+// but a deduplication key that lasts for a day does not.
 //
-// Redis as a broker is not supported: blocking reads, the consumers of streams, subscriptions and asynq.
+// Using Redis as a broker is not supported. That includes blocking reads, consumers of streams,
+// subscriptions and asynq.
 package redistest
 
 import (
@@ -30,21 +34,25 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
+// backend is the Redis backend. Each run that uses Redis starts its own server process.
 var backend = &op.Backend{Name: "Redis", Port: 6379, Open: open}
 
-// Addr returns the address of the server for p, in the form 127.0.0.1:PORT. Call it in Start.
-// The server accepts any credentials, and has the databases 0 to 1023.
-// Once Start has called Addr, a program also reaches that server at port 6379 of any host.
+// Addr returns the address of the Redis server for p, in the form 127.0.0.1:PORT. Call it in Start.
+//
+// The server accepts any credentials, and has the databases 0 to 1023. Once Start has called Addr,
+// a program's connections to port 6379 of any host also go to this server.
 func Addr(p *deliverytest.Process) string {
 	_, addr := attach(op.HostOf(p))
 	return addr
 }
 
-// Seed gives each run its first keys with one command, as Setup does for rows. Call it in Start, once for each command:
+// Seed runs one Redis command to create the keys that each run starts with, as Setup does for the
+// rows of the database. Call it in Start, once for each command:
 //
 //	redistest.Seed(p, "HSET", "stock", "apples", "10")
 //
-// The command runs only once, and not again for a replica or after a crash. SELECT applies to the later calls.
+// The command runs only once, and not again when Start is called for a second replica or after a
+// crash. A SELECT command chooses the database for the later calls of Seed.
 func Seed(p *deliverytest.Process, words ...string) {
 	host := op.HostOf(p)
 	if c, _ := attach(host); c != nil {
@@ -54,7 +62,8 @@ func Seed(p *deliverytest.Process, words ...string) {
 	}
 }
 
-// attach returns nil if the run has ended.
+// attach returns the Redis proxy for a process and the proxy's address. The proxy is nil if the run
+// has ended.
 func attach(host op.Host) (*client, string) {
 	attached, addr := host.Attach(backend)
 	c, _ := attached.(*client)

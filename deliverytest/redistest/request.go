@@ -11,22 +11,32 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
-// This file describes requests and their replies for the gate.
+// This file describes Redis requests as operations, and summarizes their replies for the gate.
 
-// A request is what the server runs at once: one command, or those of a transaction.
+// A request is a unit that Redis runs atomically: a single command, or all commands of a
+// transaction.
 type request struct {
+	// commands holds the single command, or the commands between MULTI and EXEC.
 	commands []cmd
-	// db is the database that is selected after them.
+
+	// db is the number of the database that is selected after the commands have run.
 	db int
-	// isTx reports whether the server has queued them, and isWatching whether their client watches any key.
-	isTx, isWatching bool
+
+	// isTx is true for a transaction. The server has then already queued the commands, and waits
+	// for EXEC.
+	isTx bool
+
+	// isWatching is true if the client is watching a key with WATCH.
+	isWatching bool
 }
 
+// has reports whether any command of r has the given role.
 func (r request) has(role role) bool {
 	return slices.ContainsFunc(r.commands, func(c cmd) bool { return c.role == role })
 }
 
-// role returns that of r as a whole. A message is a step of its own only outside a transaction.
+// role returns the role of r as a whole. A transaction counts as a write if any of its commands
+// writes or publishes, because a PUBLISH is an operation of its own only outside a transaction.
 func (r request) role() role {
 	switch {
 	case !r.isTx:
@@ -39,7 +49,7 @@ func (r request) role() role {
 	return housekeeping
 }
 
-// keys returns those that r names, each once.
+// keys returns the keys that the commands of r name, in order and without duplicates.
 func (r request) keys() (keys []key) {
 	isListed := map[key]bool{}
 	for _, c := range r.commands {
@@ -53,11 +63,13 @@ func (r request) keys() (keys []key) {
 	return keys
 }
 
+// takes reports whether r tries to take the key k as a lock, with SETNX or SET NX.
 func (r request) takes(k key) bool {
 	return slices.ContainsFunc(r.commands, func(c cmd) bool { return c.takesKey() && c.keys[0] == k })
 }
 
-// operation returns r without its session and its lock. Its text has no values, since those may be secret.
+// operation describes r as an operation, apart from the fields Session, Lock and Unlocks. The
+// operation's text has verbs and keys but no values, because values may be secret.
 func (r request) operation(n *naming) op.Operation {
 	if r.role() == publish {
 		words := r.commands[0].words
@@ -90,10 +102,12 @@ func (r request) operation(n *naming) op.Operation {
 	return o
 }
 
-// plainVerb is the same for a script that comes by its checksum.
+// plainVerb returns the verb of c with EVAL in place of EVALSHA, so that a script's operation has
+// the same name whether or not the server had the script cached.
 func (c cmd) plainVerb() string { return strings.Replace(c.verb, "EVALSHA", "EVAL", 1) }
 
-// describe returns the verb of c, its script, its keys in the given form, and its condition.
+// describe returns a short text for c without its values, such as "SET lock:1 NX". The text has the
+// verb, the name of any script, each key as formatted by form, and NX for a conditional SET.
 func (c cmd) describe(form func(key) string) string {
 	words := []string{c.plainVerb()}
 	if c.isScript() && len(c.words) > 1 {
@@ -108,7 +122,8 @@ func (c cmd) describe(form func(key) string) string {
 	return strings.Join(slices.Compact(words), " ")
 }
 
-// script returns the name of a function, or the start of the checksum of a script.
+// script returns a short name for the script that c runs: the function's name for FCALL, and
+// otherwise the first seven digits of the script's SHA-1 checksum.
 func (c cmd) script() string {
 	const digits = 7
 	switch given := c.words[1]; {
@@ -122,7 +137,8 @@ func (c cmd) script() string {
 	}
 }
 
-// response returns what the gate is told of a reply, given the number of keys that r has changed.
+// response summarizes the server's reply to r for the gate. changed is the number of keys that r
+// has changed.
 func (r request) response(reply value, changed int) op.Response {
 	if reply.isFailure() {
 		return op.Response{HasFailed: true, Remark: "Redis answers: " + state.Short(reply.text)}
@@ -132,7 +148,8 @@ func (r request) response(reply value, changed int) op.Response {
 	case publish:
 		return op.Response{Outcome: op.Stored}
 	case write:
-		if isList := len(reply.items) > 0 && !r.isTx; isList { // a script may only return the work that it has found
+		// A polling script may return the work that it has found without changing any key.
+		if isList := len(reply.items) > 0 && !r.isTx; isList {
 			response.Rows = max(response.Rows, changed)
 		} else {
 			response.Rows = changed
@@ -141,7 +158,9 @@ func (r request) response(reply value, changed int) op.Response {
 	return response
 }
 
-// count returns the number of things that v reports. A null, an empty list, a zero and the time left of no key report none.
+// count returns the number of results in the reply v, like the number of rows of a query. It adds
+// up the elements of nested lists. A null, an empty list, false, zero and a negative number, such
+// as the TTL of a missing key, count as no result.
 func (v value) count() (n int) {
 	switch {
 	case v.isNull():
@@ -156,7 +175,8 @@ func (v value) count() (n int) {
 	return n
 }
 
-// digest adds the texts of v to a checksum. It leaves out integers, such as the time that a key has left.
+// digest returns the checksum sum, updated with the texts in the reply v. It leaves out integers,
+// because an integer such as a key's time to live changes although the data does not.
 func (v value) digest(sum uint32) uint32 {
 	if v.kind != integer {
 		sum = crc32.Update(sum, crc32.IEEETable, []byte(v.text))

@@ -9,46 +9,78 @@ import (
 	"strings"
 )
 
-// This file reads and writes RESP2 and RESP3.
+// This file reads and writes the Redis protocol, in its versions RESP2 and RESP3.
 
-// A kind is the first byte of a value.
+// A kind is the type of a RESP value, represented by the byte that starts the value on the wire.
 type kind byte
 
 const (
-	simple    kind = '+'
-	failure   kind = '-'
-	integer   kind = ':'
-	null      kind = '_'
-	boolean   kind = '#'
-	double    kind = ','
+	// simple is the RESP type of a one-line status, such as OK.
+	simple kind = '+'
+
+	// failure is the RESP type of a one-line error message.
+	failure kind = '-'
+
+	// integer is the RESP type of a signed 64-bit integer.
+	integer kind = ':'
+
+	// null is the type of RESP3's null value.
+	null kind = '_'
+
+	// boolean is the RESP3 type of a truth value, whose text is "t" or "f".
+	boolean kind = '#'
+
+	// double is the RESP3 type of a floating-point number.
+	double kind = ','
+
+	// bigNumber is the RESP3 type of an integer of any size.
 	bigNumber kind = '('
 
-	bulk        kind = '$'
-	bulkFailure kind = '!'
-	verbatim    kind = '='
+	// bulk is the RESP type of a string with a length prefix, which may hold any bytes.
+	bulk kind = '$'
 
-	array   kind = '*'
-	set     kind = '~'
+	// bulkFailure is the RESP3 type of an error message with a length prefix.
+	bulkFailure kind = '!'
+
+	// verbatim is the RESP3 type of a string that starts with its format, such as "txt:".
+	verbatim kind = '='
+
+	// array is the RESP type of an ordered list of values.
+	array kind = '*'
+
+	// set is the RESP3 type of an unordered collection of values.
+	set kind = '~'
+
+	// mapping is the RESP3 type of a map from values to values.
 	mapping kind = '%'
-	push    kind = '>'
+
+	// push is the RESP3 type of a message that the server sends unasked, such as a Pub/Sub message.
+	push kind = '>'
 )
 
-// A value is a reply, or a part of one. The items of a mapping are its keys and values in turn.
+// A value is a RESP value: a command, a reply, a push message, or an element of any of these.
 type value struct {
-	kind  kind
-	text  string
+	// kind is the value's RESP type.
+	kind kind
+
+	// text is the content of a value that is not a collection, such as "OK" or "12".
+	text string
+
+	// items holds the elements of a collection. For a map it holds keys and values alternately.
 	items []value
-	// isAbsent is set for the nulls of RESP2, which are a bulk or an array.
+
+	// isAbsent is true for a null in RESP2, which is sent as a bulk string or an array of length
+	// -1.
 	isAbsent bool
 }
 
 func (v value) isNull() bool    { return v.kind == null || v.isAbsent }
 func (v value) isFailure() bool { return v.kind == failure || v.kind == bulkFailure }
 
-// is reports whether v is the given status, such as OK.
+// is reports whether v is a simple string with the given text, such as "OK".
 func (v value) is(status string) bool { return v.kind == simple && v.text == status }
 
-// texts returns the text of each item.
+// texts returns the text of each element of the collection v.
 func (v value) texts() []string {
 	texts := make([]string, len(v.items))
 	for i, item := range v.items {
@@ -57,12 +89,15 @@ func (v value) texts() []string {
 	return texts
 }
 
+// errProtocol is the error for bytes that are not valid RESP.
 var errProtocol = errors.New("it does not speak Redis's protocol")
 
-// maxSize is the limit that Redis has for a string.
+// maxSize is the largest size of a string that Redis accepts. The parser also uses it to limit the
+// number of elements in a collection.
 const maxSize = 512 << 20
 
-// readValue returns the next value. Redis 6 may put a push between the items of another value; nested gets those.
+// readValue reads the next RESP value. Redis 6 may put a push message between the elements of
+// another value. readValue passes such a push message to nested, and leaves it out of the result.
 func readValue(from *bufio.Reader, nested func(value)) (value, error) {
 	line, err := from.ReadString('\n')
 	if err != nil {
@@ -102,6 +137,7 @@ func readValue(from *bufio.Reader, nested func(value)) (value, error) {
 	return v, errProtocol
 }
 
+// readText reads the size bytes of a bulk string, and the CRLF that follows them.
 func readText(from *bufio.Reader, size int) (string, error) {
 	var b strings.Builder
 	if _, err := io.CopyN(&b, from, int64(size)+2); err != nil {
@@ -114,6 +150,8 @@ func readText(from *bufio.Reader, size int) (string, error) {
 	return text, nil
 }
 
+// readItems reads the count elements of a collection. It passes any push message between the
+// elements to nested, without counting the message.
 func readItems(from *bufio.Reader, count int, nested func(value)) (items []value, err error) {
 	for len(items) < count {
 		item, err := readValue(from, nested)
@@ -129,7 +167,8 @@ func readItems(from *bufio.Reader, count int, nested func(value)) (items []value
 	return items, nil
 }
 
-// readCommand returns the words of the next command, of which there is at least one.
+// readCommand reads a client's next command, and returns the verb and the arguments. Unless there
+// is an error, the result has at least one word.
 func readCommand(from *bufio.Reader) ([]string, error) {
 	v, err := readValue(from, func(value) {})
 	if err != nil {
@@ -146,6 +185,7 @@ func readCommand(from *bufio.Reader) ([]string, error) {
 	return v.texts(), nil
 }
 
+// appendValue appends the RESP encoding of v to b.
 func appendValue(b []byte, v value) []byte {
 	if v.isAbsent {
 		return fmt.Appendf(b, "%c-1\r\n", v.kind)
@@ -166,6 +206,7 @@ func appendValue(b []byte, v value) []byte {
 	return b
 }
 
+// appendCommand appends the RESP encoding of a command, an array of bulk strings, to b.
 func appendCommand(b []byte, words []string) []byte {
 	v := value{kind: array}
 	for _, word := range words {

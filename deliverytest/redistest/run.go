@@ -5,15 +5,16 @@ import (
 	"time"
 )
 
-// This file runs a request on the real server, and keeps the keyspace in step with that.
+// This file runs a request on the real server, and updates the proxy's record of the keys.
 
-// run sends r through a connection of c. It returns the reply, and the number of keys that have changed.
+// run runs r on the server through the given connection, and updates the proxy's record of the
+// keys. It returns the reply, and the number of keys that r has changed.
 func (c *client) run(through *conn, r request) (reply value, changed int, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if r.role() != write {
 		if reply, err = through.ask(r.trigger()...); err == nil && r.role() == publish {
-			_, err = c.takeEffect() // the gate records this message
+			_, err = c.takeEffect() // Discard the published message, because the gate records it.
 		}
 		c.markUsed(r.keys(), read)
 		return reply, 0, err
@@ -39,7 +40,8 @@ func (c *client) run(through *conn, r request) (reply value, changed int, err er
 	return reply, len(did.changed), nil
 }
 
-// trigger returns the command that makes the server run r.
+// trigger returns the command that makes the server run r: EXEC for a transaction, whose commands
+// are queued already, and otherwise the single command of r.
 func (r request) trigger() []string {
 	if r.isTx {
 		return []string{"EXEC"}
@@ -47,8 +49,9 @@ func (r request) trigger() []string {
 	return r.commands[0].words
 }
 
-// writeAndRead runs r, and reads its keys in the same transaction, so that none can expire in between.
-// contents is nil if the server has not run r.
+// writeAndRead runs the write request r, and reads the keys of r in the same transaction, so that
+// no key can expire between the write and the read. It returns the reply that the client must get.
+// contents is nil if the server has not run r, and empty if the caller must read the keys itself.
 func writeAndRead(through *conn, r request) (reply value, contents map[key]content, err error) {
 	keys := r.keys()
 	sent := time.Now()
@@ -56,7 +59,7 @@ func writeAndRead(through *conn, r request) (reply value, contents map[key]conte
 	commands := append(added, []string{"EXEC"})
 	switch {
 	case r.isTx:
-	case r.isWatching: // a transaction would end that
+	case r.isWatching: // Wrapping the command in a transaction would end the client's WATCH.
 		reply, err = through.ask(r.trigger()...)
 		return reply, map[key]content{}, err
 	default:
@@ -68,7 +71,9 @@ func writeAndRead(through *conn, r request) (reply value, contents map[key]conte
 	}
 	reply = replies[len(replies)-1]
 	switch own := len(reply.items) - len(added); {
-	case own < 0 && r.isTx: // a watched key has changed, or a command was not queued
+	case own < 0 && r.isTx:
+		// The server has aborted the transaction, because a watched key has changed or a command
+		// could not be queued.
 		return reply, nil, nil
 	case own < 0:
 		return replies[1], nil, nil
@@ -82,7 +87,8 @@ func writeAndRead(through *conn, r request) (reply value, contents map[key]conte
 	}
 }
 
-// readInto adds what the given keys hold to contents. The caller holds s.mu.
+// readInto reads the given keys from the server, and adds their contents to the map contents. The
+// caller must hold s.mu.
 func (s *server) readInto(contents map[key]content, keys []key) error {
 	if len(keys) == 0 {
 		return nil

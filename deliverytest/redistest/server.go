@@ -12,25 +12,41 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
-// A server is that of one run.
+// A server is the Redis server of one run, together with the proxy's record of the server's keys.
 type server struct {
+	// daemon is the running redis-server or valkey-server process.
 	daemon *daemon
+
+	// isCopy is true if the server was made by [server.Copy], and so already has the seeded keys.
 	isCopy bool
-	// stop ends the daemon. Only its first call has an effect.
+
+	// stop ends the server process. Only its first call has an effect.
 	stop func() error
 
-	// mu is held while a request runs, so that the notifications which follow are its own. It is never held at a gate.
+	// mu guards the fields below. It is also held while a request runs, so that the keyspace
+	// notifications which follow belong to that request. It is never held during a call of the
+	// gate.
 	mu sync.Mutex
-	// admin is the test's own connection, which subscribes to all channels.
+
+	// admin is the test's own connection. It subscribes to all channels, to get the keyspace
+	// notifications.
 	admin *conn
+
 	keyspace
-	// flags holds those of each verb that has come.
+
+	// flags caches the flags that COMMAND INFO reports for each verb, such as "write" or
+	// "readonly".
 	flags map[string][]string
-	// seeder is the process whose calls of Seed count.
+
+	// seeder is the first process that has called [Seed]. The calls of other processes are ignored.
 	seeder *client
-	// restores holds the commands with which a copy gets the data that Freeze has read, and frozen the time of that.
+
+	// restores holds the commands that load the data of a frozen server into a copy.
+	// [server.Freeze] sets it.
 	restores [][]string
-	frozen   time.Time
+
+	// frozen is when [server.Freeze] read the server's data.
+	frozen time.Time
 }
 
 var _ op.Store = (*server)(nil)
@@ -43,6 +59,7 @@ func open() (op.Server, error) {
 	return s, nil
 }
 
+// start starts an empty Redis server, and subscribes to its keyspace notifications.
 func start() (*server, error) {
 	d, err := startDaemon()
 	if err != nil {
@@ -68,7 +85,8 @@ func start() (*server, error) {
 
 func (s *server) Connect(gate op.Gate, addr *net.TCPAddr) op.Client {
 	c := &client{server: s, gate: gate, addr: addr}
-	c.naming.Store(&naming{isWord: func(string) bool { return false }}) // until it is attached to its host
+	// No part of a key counts as a word until attach has supplied the process's own test for words.
+	c.naming.Store(&naming{isWord: func(string) bool { return false }})
 	return c
 }
 
@@ -89,7 +107,7 @@ func (s *server) Freeze() error {
 		if err != nil {
 			return fmt.Errorf("reading the first keys of Redis: %w", err)
 		}
-		left := int64(0) // it stays
+		left := int64(0) // For RESTORE, 0 means that the key does not expire.
 		if e.expires() {
 			left = max(1, e.deadline.Sub(s.frozen).Milliseconds()+1)
 		}
@@ -98,13 +116,14 @@ func (s *server) Freeze() error {
 		}
 	}
 	functions, err := s.admin.ask("FUNCTION", "DUMP")
-	if err == nil && !functions.isFailure() { // Redis 6 has none
+	if err == nil && !functions.isFailure() { // Redis 6 has no functions, and returns an error.
 		s.restores = append(s.restores, []string{"FUNCTION", "RESTORE", functions.text})
 	}
 	return errors.Join(err, s.stop())
 }
 
-// Copy gives each key the time that it had left at Freeze.
+// Copy implements [op.Store]. It starts a new server with the frozen server's keys. Each key gets
+// the time to live that the key had left when Freeze was called.
 func (s *server) Copy() (op.Store, error) {
 	c, err := start()
 	if err != nil {
@@ -132,10 +151,12 @@ func (s *server) Copy() (op.Store, error) {
 	return c, nil
 }
 
-// OffsetSequences has nothing to do, since the result has no value that the server generates.
+// OffsetSequences implements [op.Store]. It does nothing, because the final state contains no value
+// that Redis generates.
 func (s *server) OffsetSequences() error { return nil }
 
-// ShiftTimes lets the obstacles expire, however much time is to pass.
+// ShiftTimes implements [op.Store]. It ignores its arguments, and makes the keys expire for which a
+// process may be waiting, as [keyspace.blockingKeys] selects them.
 func (s *server) ShiftTimes(time.Duration, []time.Time) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -151,15 +172,16 @@ func (s *server) ShiftTimes(time.Duration, []time.Time) error {
 	return nil
 }
 
-// IsBypassed is false, since only the proxies know where the server listens.
+// IsBypassed implements [op.Store]. It always returns false, because only the proxies know where
+// the server listens.
 func (s *server) IsBypassed() (bool, error) { return false, nil }
 
-// MaxConnections is the default for one server. Copies share no limit.
+// MaxConnections implements [op.Store]. It returns Redis's default limit for one server. Each copy
+// is a separate server, so the copies share no limit.
 func (s *server) MaxConnections() (int, error) { return 10000, nil }
 
-// The callers of the remaining methods hold s.mu.
-
-// remove deletes k on the server, which tells the clients that track or watch it.
+// remove deletes k on the server, but not from the proxy's record of the keys. The server notifies
+// the clients that track or watch the key. The caller must hold s.mu.
 func (s *server) remove(k key) error {
 	_, err := s.doIn(k.db, "DEL", k.name)
 	if err == nil {
@@ -168,6 +190,7 @@ func (s *server) remove(k key) error {
 	return err
 }
 
+// doIn runs a command in the database db on the test's own connection. The caller must hold s.mu.
 func (s *server) doIn(db int, words ...string) (value, error) {
 	if _, err := s.admin.do(selecting(db)...); err != nil {
 		return value{}, err
@@ -175,10 +198,13 @@ func (s *server) doIn(db int, words ...string) (value, error) {
 	return s.admin.do(words...)
 }
 
+// selecting returns the SELECT command for the database db.
 func selecting(db int) []string { return []string{"SELECT", strconv.Itoa(db)} }
 
-// takeEffect returns what has happened since its last call.
+// takeEffect returns the changes of keys and the published messages that the server has reported
+// since the previous call. The caller must hold s.mu.
 func (s *server) takeEffect() (effect, error) {
-	_, err := s.admin.do("PING") // the notifications come before its reply
+	// The server sends all pending notifications before it replies to PING.
+	_, err := s.admin.do("PING")
 	return effectOf(s.admin.takePushes()), err
 }

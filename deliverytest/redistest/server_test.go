@@ -79,7 +79,9 @@ func TestExpiredKeyStays(t *testing.T) {
 	expectRows(t, s, `redis:aa {"(expires)":true,"key":"aa","value":1}; redis:cc {"key":"cc","value":2}`)
 }
 
-// The script takes longer than the key lives, as any command may on a busy machine.
+// TestKeyThatExpiresWithinItsRequest checks that the final state has a key that expires before its
+// own transaction ends. A slow script provokes the expiry, but on a busy machine any command may
+// take that long.
 func TestKeyThatExpiresWithinItsRequest(t *testing.T) {
 	for _, protocol := range []string{"2", "3"} {
 		s := newServer(t)
@@ -90,7 +92,9 @@ func TestKeyThatExpiresWithinItsRequest(t *testing.T) {
 	}
 }
 
-// A server that keeps its clock running in a transaction may let a key expire between any two reads.
+// TestKeyThatExpiresWhileItIsRead deletes a key between each two of the commands that read the key.
+// A server whose clock keeps running during a transaction may let a key expire at any of these
+// points.
 func TestKeyThatExpiresWhileItIsRead(t *testing.T) {
 	s := newServer(t)
 	keys := []key{{name: "aa"}}

@@ -13,36 +13,57 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
-// This file carries one connection through the proxy.
+// This file proxies one connection from a client to Redis.
 //
-// It takes one command at a time, so that each of a pipeline is a step, and replies and pushes keep their order.
-// The server queues the commands of a transaction at once, and the gate decides at EXEC.
+// The proxy handles one command at a time, so that each command of a pipeline is an operation of
+// its own, and replies and push messages keep their order. The commands of a transaction are
+// forwarded at once, because the server only queues them, and the gate decides about the whole
+// transaction at EXEC.
 
-// A session is the connection of one client.
+// A session is one proxied connection from a process to Redis.
 type session struct {
 	*client
-	// socket is peer without any TLS.
-	peer, socket net.Conn
-	backend      *conn
-	// hungUp is closed when the client has sent its last command.
+
+	// peer is the connection to the process after any TLS has been terminated. The proxy writes
+	// replies to peer.
+	peer net.Conn
+
+	// socket is the TCP connection to the process. It is the same as peer if the client does not
+	// use TLS.
+	socket net.Conn
+
+	// backend is the connection to the Redis server.
+	backend *conn
+
+	// hungUp is closed when the proxy has read the client's last command, because the connection
+	// has ended.
 	hungUp chan struct{}
 
-	db         int
+	// db is the number of the database that the client has selected.
+	db int
+
+	// isWatching is true if the client is watching a key with WATCH.
 	isWatching bool
-	// tx is nil outside a transaction.
+
+	// tx is the transaction that the client has started with MULTI, or nil outside a transaction.
 	tx *transaction
 }
 
-// A transaction holds the commands that the server has queued, and the database that is selected after them.
+// A transaction is a Redis transaction between MULTI and EXEC.
 type transaction struct {
+	// commands holds the commands that the server has queued.
 	commands []cmd
-	db       int
+
+	// db is the number of the database that will be selected after the queued commands have run.
+	db int
 }
 
-// IsBlocked is false, since no command waits for another client.
+// IsBlocked implements [op.Session]. It always returns false, because the proxy supports no Redis
+// command that waits for another client.
 func (*session) IsBlocked() (bool, error) { return false, nil }
 
-// errOver ends a session for a reason that is no fault of the test.
+// errOver ends a session in a normal way, as when the client hangs up or a fault closes the
+// connection. Any other error of a session ends the run.
 var errOver = errors.New("the connection is over")
 
 func (c *client) Serve(_ context.Context, socket net.Conn) {
@@ -52,6 +73,8 @@ func (c *client) Serve(_ context.Context, socket net.Conn) {
 	}
 }
 
+// serve handles the client's commands and forwards the server's push messages until the session
+// ends. It always returns an error, which is errOver for a normal end.
 func (s *session) serve() error {
 	from, err := s.greet()
 	if err != nil {
@@ -100,7 +123,8 @@ func (s *session) serve() error {
 	return err
 }
 
-// greet returns the reader for the commands, after any handshake of TLS.
+// greet returns the reader for the client's commands. If the client starts with a TLS handshake,
+// greet completes the handshake first, and sets s.peer.
 func (s *session) greet() (*bufio.Reader, error) {
 	const handshake = 0x16
 	from := bufio.NewReader(s.socket)
@@ -120,15 +144,20 @@ func (s *session) greet() (*bufio.Reader, error) {
 	return bufio.NewReader(s.peer), nil
 }
 
-// A peeked is a connection whose first bytes are in a buffer.
+// A peeked is a connection whose first bytes have already been read into a buffer. Its Read method
+// returns the buffered bytes first.
 type peeked struct {
 	net.Conn
+
+	// from is the buffered reader of Conn.
 	from io.Reader
 }
 
 func (p peeked) Read(b []byte) (int, error) { return p.from.Read(b) }
 
-// reply sends values after the pushes that have come before them. A client that has gone has its other commands run all the same.
+// reply sends values to the client, after any push messages that the server has sent before them.
+// It ignores write errors, so that the remaining commands of a client that has hung up still run,
+// as they would on a real server.
 func (s *session) reply(values ...value) {
 	var b []byte
 	for _, v := range append(s.backend.takePushes(), values...) {
@@ -137,6 +166,7 @@ func (s *session) reply(values ...value) {
 	s.peer.Write(b)
 }
 
+// handle handles one command of the client, given as its verb and arguments.
 func (s *session) handle(words []string) error {
 	db := s.db
 	if s.tx != nil {
@@ -152,14 +182,18 @@ func (s *session) handle(words []string) error {
 		return nil
 	case s.tx != nil && c.verb == "EXEC":
 		return s.commit()
-	case s.tx == nil && strings.HasSuffix(c.verb, "UNSUBSCRIBE"): // clients clean a connection with it
+	case s.tx == nil && strings.HasSuffix(c.verb, "UNSUBSCRIBE"):
+		// Subscriptions are not supported, but client libraries send UNSUBSCRIBE to reset a
+		// connection.
 		values, err := s.backend.askAll(c.words...)
 		s.reply(values...)
 		return err
 	case s.tx != nil, c.role == housekeeping:
 		return s.forward(c)
 	}
-	if isMissing, err := s.lacksScript(c); err != nil || isMissing { // whether it is depends on who has come first, so this is no step
+	// Whether the script is loaded depends on which process has come first, so an EVALSHA that
+	// fails for this reason is not an operation.
+	if isMissing, err := s.lacksScript(c); err != nil || isMissing {
 		s.reply(value{kind: failure, text: "NOSCRIPT No matching script. Please use EVAL."})
 		return err
 	}
@@ -167,7 +201,9 @@ func (s *session) handle(words []string) error {
 	return err
 }
 
-// forward passes on a command that is no step, and follows what it does to the session.
+// forward sends a command to the server without asking the gate, and passes the reply to the
+// client. It is for housekeeping commands and for the commands that a transaction queues. It
+// records how the command changes the session, as SELECT, MULTI and WATCH do.
 func (s *session) forward(c cmd) error {
 	reply, err := s.backend.ask(c.words...)
 	if err != nil {
@@ -198,6 +234,8 @@ func (s *session) forward(c cmd) error {
 	return nil
 }
 
+// commit handles EXEC: it performs the queued transaction as one operation, and ends the
+// transaction.
 func (s *session) commit() error {
 	tx := s.tx
 	reply, err := s.perform(request{commands: tx.commands, db: tx.db, isTx: true, isWatching: s.isWatching})
@@ -209,7 +247,8 @@ func (s *session) commit() error {
 	return err
 }
 
-// perform does with r what the gate says, and returns the reply that the client has got.
+// perform asks the gate about r, and carries out the verdicts on the request and on its response.
+// It returns the reply, which the client has been sent unless there is an error.
 func (s *session) perform(r request) (reply value, err error) {
 	name, verdict, after := s.askGate(r)
 	response := op.Response{HasFailed: true}
@@ -252,11 +291,16 @@ func (s *session) perform(r request) (reply value, err error) {
 	return reply, errOver
 }
 
-// shortestTimeout is less than what clients wait for a reply by default.
+// shortestTimeout is a lower bound for the default time that Redis client libraries wait for a
+// reply. A client that hangs up during a longer pause is assumed to have timed out.
 const shortestTimeout = time.Second
 
-// askGate returns what becomes of r. A request is lost if its client has given up on it while the gate
-// held it back. That client repeats it, and the length of a pause must not decide whether it runs twice.
+// askGate returns the name of the operation for r, the gate's verdict, and the function that
+// reports the response.
+//
+// If the client has timed out and hung up while the gate paused r, askGate changes the verdict Pass
+// to Down, so that r does not run. The client retries the request, and the length of a pause must
+// not decide whether the request runs twice.
 func (s *session) askGate(r request) (op.Name, op.Verdict, op.After) {
 	if r.role() == housekeeping {
 		return op.Name{}, op.Pass, op.Unchanged

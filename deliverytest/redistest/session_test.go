@@ -53,7 +53,7 @@ func TestProxy(t *testing.T) {
 }
 
 func TestOperations(t *testing.T) {
-	const sha = "930269f31393d0be681588b6ab08dccee7d6bb67" // of return(1)
+	const sha = "930269f31393d0be681588b6ab08dccee7d6bb67" // the SHA-1 checksum of the script return(1)
 	for _, c := range []struct{ name, commands, replies, operations string }{
 		{"pipeline", "SET lock:1 a NX; set lock:1 b nx; GET lock:1; GET none", "OK; nil; a; nil", "SET lock:* writes 1, SET lock:* writes 0, GET lock:* 1, GET none 0"},
 		{"poll", "LRANGE jobs 0 9; LPOP jobs; LLEN jobs; RPUSH jobs a b; LRANGE jobs 0 9", "[]; nil; 0; 2; [a b]",
@@ -135,7 +135,8 @@ func TestClientThatHasGone(t *testing.T) {
 
 func TestForbidden(t *testing.T) {
 	p := newProcess(t, newServer(t), nil)
-	// Their arguments are invalid or harmless, should one get through.
+	// The arguments of these commands are invalid or harmless, in case the proxy wrongly forwards a
+	// command.
 	for _, words := range commandsOf("shutdown x; REPLICAOF NO ONE; MIGRATE; CONFIG SET dir .; MODULE LIST; DEBUG HELP; CLIENT REPLY ON; CLIENT KILL ID 0; ACL WHOAMI; SAVE x; MONITOR x") {
 		if reply, err := p.conn.ask(words...); err != nil || !reply.isFailure() || !strings.Contains(reply.text, "is not allowed") {
 			t.Errorf("%s gets %q, %v", words, reply.text, err)

@@ -9,45 +9,74 @@ import (
 	"strings"
 )
 
-// This file says what the proxy makes of each command.
+// This file classifies Redis commands, and replaces the commands that must not reach the server.
 
-// A role is a kind of command.
+// A role says how the proxy treats a Redis command.
 type role int
 
 const (
-	housekeeping role = iota // it is no step
+	// housekeeping is the role of a command that is not an operation and gets no fault, such as
+	// PING or SELECT.
+	housekeeping role = iota
+
+	// query is the role of a command that only reads keys.
 	query
-	write // it may change keys
+
+	// write is the role of a command that may change keys.
+	write
+
+	// publish is the role of PUBLISH and SPUBLISH, which send a message.
 	publish
-	unsupported // it ends the test
+
+	// unsupported is the role of a command that ends the run with an error, such as BLPOP.
+	unsupported
 )
 
-// A cmd is a command of a client.
+// A cmd is a client's Redis command, as the proxy has classified it.
 type cmd struct {
-	// words is what the server gets. verb is the first word that the client has sent, in upper case.
+	// words holds the verb and the arguments that the server gets. They differ from the client's
+	// words if the proxy has substituted the command.
 	words []string
-	verb  string
-	role  role
-	db    int
-	keys  []key
-	// whyUnsupported says why it is unsupported.
+
+	// verb is the first word that the client has sent, in upper case.
+	verb string
+
+	// role says how the proxy treats the command.
+	role role
+
+	// db is the number of the database in which the command runs.
+	db int
+
+	// keys holds the keys that the command names.
+	keys []key
+
+	// whyUnsupported is the error message for a command whose role is unsupported.
 	whyUnsupported string
 }
 
 var (
+	// brokerVerbs lists the commands that use Redis as a message broker, which is not supported.
 	brokerVerbs = strings.Fields(`BLPOP BRPOP BRPOPLPUSH BLMOVE BLMPOP BZPOPMIN BZPOPMAX BZMPOP
 		XREAD XREADGROUP XGROUP XACK XACKDEL XCLAIM XAUTOCLAIM XPENDING SUBSCRIBE PSUBSCRIBE SSUBSCRIBE`)
-	// forbidden matches the commands that reach beyond the run, or would disturb the proxy. So does any that the server flags as admin.
+
+	// forbidden matches the commands that could affect anything outside the run, or would break the
+	// proxy. The client gets an error for them, and also for any command that the server flags as
+	// "admin".
 	forbidden = regexp.MustCompile(`^(?:SHUTDOWN|REPLICAOF|SLAVEOF|FAILOVER|MIGRATE|MODULE|DEBUG|ACL|SWAPDB|WAITAOF|` +
 		`CONFIG (?:SET|REWRITE)|CLIENT (?:KILL|PAUSE|REPLY)|SCRIPT DEBUG)\b`)
-	// tuning matches the settings that a service may make as it starts, and that it can do without in a test.
+
+	// tuning matches the names of settings that a service may change with CONFIG SET when it
+	// starts, and that do not matter in a test. The proxy replies OK without changing the setting.
 	tuning = regexp.MustCompile(`(?i)^(?:maxmemory.*|notify-keyspace-events|timeout|tcp-keepalive|slowlog-.*)$`)
 )
 
+// asBroker is the format of the error message for a service that uses Redis as a message broker.
+// The argument names the command or library.
 const asBroker = "the service uses Redis as a broker (%s), which is not supported. " +
 	"Test its handler as a function, and let a fake that calls Process.Publish stand for what it sends"
 
-// parse returns the command with the given words, for a client that has selected db and dials addr.
+// parse classifies the command with the given verb and arguments. db is the database that the
+// client has selected, and addr is the address of the client's proxy.
 func (s *server) parse(words []string, db int, addr *net.TCPAddr) (c cmd, err error) {
 	c = cmd{words: words, verb: strings.ToUpper(words[0]), db: db}
 	switch other := substitute(words, addr); {
@@ -60,7 +89,9 @@ func (s *server) parse(words []string, db int, addr *net.TCPAddr) (c cmd, err er
 			"Give it redistest.Addr as the address of a single server"
 	case other != nil:
 		c.words = other
-	case c.verb == "CLIENT", c.verb == "CONFIG": // Redis 6 flags all of their subcommands as admin
+	case c.verb == "CLIENT", c.verb == "CONFIG":
+		// These stay housekeeping. They are not looked up, because Redis 6 flags all of their
+		// subcommands as "admin".
 	case c.verb == "PUBLISH" || c.verb == "SPUBLISH":
 		if len(words) == 3 {
 			c.role = publish
@@ -77,7 +108,9 @@ func (s *server) parse(words []string, db int, addr *net.TCPAddr) (c cmd, err er
 	return c, err
 }
 
-// lookUp asks the server for the role and the keys of c. The caller holds s.mu.
+// lookUp asks the server for the flags and the keys of the command c, and sets c.role and c.keys.
+// It replaces an administrative command by a script that returns an error. The caller must hold
+// s.mu.
 func (s *server) lookUp(c *cmd) error {
 	flags, isKnown := s.flags[c.verb]
 	if !isKnown {
@@ -85,7 +118,8 @@ func (s *server) lookUp(c *cmd) error {
 		if err != nil {
 			return err
 		}
-		if len(info.items) == 1 && len(info.items[0].items) > 2 { // it is null for an unknown verb
+		// For an unknown verb, the only element is null.
+		if len(info.items) == 1 && len(info.items[0].items) > 2 {
 			flags = info.items[0].items[2].texts()
 		}
 		s.flags[c.verb] = flags
@@ -101,15 +135,18 @@ func (s *server) lookUp(c *cmd) error {
 	default:
 		return nil
 	}
-	names, err := s.admin.ask(append([]string{"COMMAND", "GETKEYS"}, c.words...)...) // that fails if there are none
+	// For a command without keys, the reply is an error, which has no elements.
+	names, err := s.admin.ask(append([]string{"COMMAND", "GETKEYS"}, c.words...)...)
 	for _, name := range names.texts() {
 		c.keys = append(c.keys, key{c.db, name})
 	}
 	return err
 }
 
-// substitute returns what the server gets in place of a command that the proxy answers itself, or nil.
-// A script makes that answer, so that it also has its place in a transaction.
+// substitute returns the command that the server gets in place of the client's command words, or
+// nil if the command is forwarded unchanged. For example, AUTH always succeeds, and SHUTDOWN always
+// fails. Most substitutes are Lua scripts that return a fixed reply, so that the reply also takes
+// its proper place in a transaction. addr is the address of the client's proxy.
 func substitute(words []string, addr *net.TCPAddr) []string {
 	switch head := strings.ToUpper(strings.Join(words[:min(2, len(words))], " ")); {
 	case strings.HasPrefix(head, "AUTH "), head == "READONLY", head == "READWRITE",
@@ -120,10 +157,12 @@ func substitute(words []string, addr *net.TCPAddr) []string {
 		if at > 0 {
 			return slices.Concat(words[:at], words[at+3:])
 		}
-	case strings.HasPrefix(head, "WAIT "): // as if that many replicas had the data
+	case strings.HasPrefix(head, "WAIT "): // Reply as if the requested number of replicas had the data.
 		return respondWith(`tonumber(ARGV[1])`, words[1])
 	case slices.Equal(words, []string{"cluster", "slots"}):
-		// That is the cluster client of go-redis, which needs a node. rueidis asks in upper case, and takes the error for a single server.
+		// The cluster client of go-redis sends this command in lower case, and needs a node in the
+		// reply. rueidis sends the command in upper case, and concludes from the server's error
+		// that there is no cluster.
 		return respondWith(`{{0, 16383, {ARGV[1], tonumber(ARGV[2]), 'deliverytest'}}}`,
 			addr.IP.String(), strconv.Itoa(addr.Port))
 	case forbidden.MatchString(head):
@@ -132,20 +171,26 @@ func substitute(words []string, addr *net.TCPAddr) []string {
 	return nil
 }
 
+// respondWith returns an EVAL command whose reply is the value of a Lua expression. The expression
+// can refer to args as ARGV.
 func respondWith(expression string, args ...string) []string {
 	return append([]string{"EVAL", "return " + expression, "0"}, args...)
 }
 
+// denial returns an EVAL command whose reply is an error that says that the command what is not
+// allowed.
 func denial(what string) []string {
 	return respondWith(`redis.error_reply(ARGV[1])`,
 		"ERR deliverytest: "+what+" is not allowed, since a test may change only the keys of its run")
 }
 
+// isScript reports whether c runs a Lua script or a Redis function.
 func (c cmd) isScript() bool {
 	return slices.Contains([]string{"EVAL", "EVALSHA", "FCALL"}, strings.TrimSuffix(c.verb, "_RO"))
 }
 
-// dbAfter returns the database that is selected after c. It needs no reply, which a queued command does not have yet.
+// dbAfter returns the number of the database that is selected after c has run. It predicts whether
+// a SELECT succeeds, because a command that is queued in a transaction has no reply yet.
 func (c cmd) dbAfter() int {
 	if c.verb != "SELECT" || len(c.words) != 2 {
 		return c.db
@@ -153,20 +198,22 @@ func (c cmd) dbAfter() int {
 	db, _ := strconv.Atoi(c.words[1])
 	isCanonical := strconv.Itoa(db) == c.words[1]
 	exists := 0 <= db && db < databases
-	if !isCanonical || !exists { // The server refuses such a SELECT, even that of "03".
+	if !isCanonical || !exists { // The server rejects such a SELECT, even "SELECT 03".
 		return c.db
 	}
 	return db
 }
 
-// takesKey reports whether c sets a key only if there is none.
+// takesKey reports whether c sets a key only if the key does not exist, as SETNX and SET NX do.
+// That is how a client takes a lock.
 func (c cmd) takesKey() bool {
 	isNX := func(word string) bool { return strings.EqualFold(word, "NX") }
 	return len(c.keys) == 1 && (c.verb == "SETNX" ||
 		c.verb == "SET" && len(c.words) > 3 && slices.ContainsFunc(c.words[3:], isNX))
 }
 
-// use returns what c has done with a key that it has not changed.
+// use returns how c has used a key that c names but has not changed: contested if c may write, and
+// read otherwise.
 func (c cmd) use() use {
 	if c.role == write {
 		return contested

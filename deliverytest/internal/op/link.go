@@ -107,8 +107,8 @@ func Listen(server Server, gate Gate) (*Link, error) {
 	return NewLink(listener, server, gate), nil
 }
 
-// NewLink starts a link that passes the connections of listener to server.
-// The address of listener must be a [net.TCPAddr].
+// NewLink starts a link that passes the connections of listener to a new proxy for server. The
+// proxy asks gate about each operation. The address of listener must be a [net.TCPAddr].
 func NewLink(listener net.Listener, server Server, gate Gate) *Link {
 	ctx, cancel := context.WithCancel(context.Background())
 	l := &Link{listener: listener, cancel: cancel, accepting: make(chan struct{}), open: map[net.Conn]connState{}}

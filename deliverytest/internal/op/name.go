@@ -76,7 +76,7 @@ const (
 // An ID identifies an operation within its [Work]. A fault finds its operation by ID rather than by
 // position, because the position depends on all operations that came before.
 type ID struct {
-	// Name says what the operation does.
+	// Name says what the operation does, such as "UPDATE orders".
 	Name Name
 
 	// Phase says whether the handler or the outbox relay has made the operation.

@@ -209,7 +209,8 @@ func Publishing(m Message, risk Risk) Operation {
 	return Operation{Kind: Publish, Name: name, Text: name.String(), Message: m, Risk: risk}
 }
 
-// A Risk is a way in which a broker can lose a message that the publisher believes to be safe.
+// A Risk is a way in which a broker can lose a published message without the publisher getting an
+// error.
 type Risk int
 
 const (

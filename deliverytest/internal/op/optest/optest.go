@@ -129,7 +129,7 @@ func (p Probe) cases() ([]testCase, error) {
 	// A verdict on the response comes too late to undo the write.
 	for _, v := range verdicts {
 		switch v {
-		case op.Pass: // The first loop has this case.
+		case op.Pass: // Pass for both verdicts has been added above.
 		case op.Fail, op.Cut:
 			cases = append(cases, testCase{op.Pass, v, behavior{effects: 1, fails: true}})
 		default:
