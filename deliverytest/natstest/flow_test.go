@@ -49,16 +49,16 @@ func TestStoppedPublishes(t *testing.T) {
 		{"an event", "s.events", "", nats.MsgId("a"), "stored"},
 		{"a task with its ID", "s.tasks", "", nats.MsgId("a"), "duplicate"},
 		{"a new task", "s.tasks", "", nats.MsgId("b"), "stored"},
-		{"its copy", "s.tasks", "", nats.MsgId("b"), "duplicate"},
+		{"its duplicate", "s.tasks", "", nats.MsgId("b"), "duplicate"},
 		{"an event with its ID", "s.events", "", nats.MsgId("b"), "duplicate"},
 		{"a task without an ID", "s.tasks", "", nats.ExpectStream("S"), "stored"},
 		{"another such task", "s.tasks", "", nats.ExpectStream("S"), "stored"},
-		{"a task for another stream", "s.tasks", "", nats.ExpectStream("T"), "refused"},
-		{"a task that is too large", "s.tasks", strings.Repeat("x", 101), nats.MsgId("c"), "refused"},
+		{"a task for another stream", "s.tasks", "", nats.ExpectStream("T"), "rejected"},
+		{"a task that is too large", "s.tasks", strings.Repeat("x", 101), nats.MsgId("c"), "rejected"},
 	} {
 		got := "stored"
 		if ack, err := js.Publish(c.subject, []byte(c.body), c.option); err != nil {
-			got = "refused"
+			got = "rejected"
 		} else if ack.Duplicate {
 			got = "duplicate"
 		}
@@ -71,6 +71,6 @@ func TestStoppedPublishes(t *testing.T) {
 	}
 	must(js.PublishAsync("s.tasks", nil, nats.ExpectLastSequence(1)))
 	if why := <-g.refusals; !strings.Contains(why, "Nats-Expected-Last-Sequence") {
-		t.Errorf("the refusal is %q", why)
+		t.Errorf("the run ends with %q", why)
 	}
 }

@@ -108,7 +108,7 @@ func open() (_ op.Server, err error) {
 	}
 	s.natsd.Start()
 	if !s.natsd.ReadyForConnections(requestTimeout) {
-		return nil, errors.New("it does not get ready")
+		return nil, errors.New("the server does not become ready")
 	}
 	s.admin, err = nats.Connect("", nats.InProcessServer(s.natsd), nats.Timeout(requestTimeout))
 	if err != nil {

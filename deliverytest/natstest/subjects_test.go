@@ -51,7 +51,7 @@ func TestSubjects(t *testing.T) {
 	}
 	c := l.Client.(*client)
 	if missing := must(c.send(Message{Subject: "s.fed"}, "")); missing != "" || !slices.Equal(c.UnusedSubscriptions(), []string{"plain.*", "s.unfed"}) {
-		t.Errorf("the unfed subjects are %q; %s", c.UnusedSubscriptions(), missing)
+		t.Errorf("the unused subscriptions are %q; %s", c.UnusedSubscriptions(), missing)
 	}
 }
 

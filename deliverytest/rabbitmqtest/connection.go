@@ -107,7 +107,7 @@ func (c *client) Serve(ctx context.Context, conn net.Conn) {
 	var err error
 	x.upstream, err = net.DialTimeout("tcp", c.address(), 30*time.Second)
 	if err != nil {
-		c.gate.Refuse("the proxy cannot reach RabbitMQ: " + err.Error())
+		c.gate.Refuse("the proxy cannot connect to RabbitMQ: " + err.Error())
 		return
 	}
 	defer x.upstream.Close()
@@ -263,7 +263,7 @@ func (x *connection) translate(f frame) (response *frame, note string) {
 		x.forget(f.channel)
 		code := d.bytes(2)
 		text := x.shown(d.shortString())
-		return replace(call(m).raw(code).shortString(text).raw(d.rest)), "RabbitMQ answers: " + text
+		return replace(call(m).raw(code).shortString(text).raw(d.rest)), "RabbitMQ responds: " + text
 	case channelCloseOk:
 		x.forget(f.channel)
 	case exchangeDeclareOk, queueDeclareOk:

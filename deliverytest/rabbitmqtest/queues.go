@@ -284,7 +284,7 @@ func (c *client) send(m Message, body string) (missing string, err error) {
 		case err != nil:
 			return err
 		case !confirmation.Wait():
-			return errors.New("it is refused")
+			return errors.New("the broker has rejected the message")
 		case len(c.returns) > 0:
 			<-c.returns
 			missing = "bind a queue that takes " + topicOf(m.Exchange, m.Key)

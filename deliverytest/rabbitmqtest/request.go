@@ -53,7 +53,7 @@ func (x *connection) carryRequests() {
 			frames = x.rename(r, f)
 		}
 		if r.err != nil {
-			err = x.refuse("makes a request that the test cannot pass on: " + r.err.Error())
+			err = x.refuse("makes a request that the test cannot forward: " + r.err.Error())
 		}
 		if err != nil || x.request(frames...) != nil {
 			return
@@ -167,7 +167,7 @@ func (x *connection) exchangeFor(r request, name string) string {
 // AMQP's limit of 255 bytes.
 func checked(r request, name string, err error) string {
 	if len(name) > 255 {
-		err = errors.New("a name is too long for the prefix of the run")
+		err = errors.New("a name is too long once the test has added its prefix")
 	}
 	r.err = errors.Join(r.err, err)
 	return name

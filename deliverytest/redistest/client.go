@@ -103,7 +103,7 @@ func (c *client) seed(words []string) error {
 	case command.role == unsupported:
 		return errors.New(command.whyUnsupported)
 	case command.role != write && command.verb != "SELECT" && command.verb != "FUNCTION":
-		return fmt.Errorf("%q is no command that writes keys. Pass each word as an argument of its own", command.verb)
+		return fmt.Errorf("%q is not a command that writes keys. Pass each word as an argument of its own", command.verb)
 	}
 	through, err := c.daemon.dial()
 	if err != nil {

@@ -25,7 +25,7 @@ func TestKeyPattern(t *testing.T) {
 		{0, ""}:                            "*",
 	} {
 		if got := byShape.keyPattern(k); got != want {
-			t.Errorf("%q in database %d has the family %q, want %q", k.name, k.db, got, want)
+			t.Errorf("%q in database %d has the key pattern %q, want %q", k.name, k.db, got, want)
 		}
 	}
 }

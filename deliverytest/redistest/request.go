@@ -141,7 +141,7 @@ func (c cmd) script() string {
 // has changed.
 func (r request) response(reply value, changed int) op.Response {
 	if reply.isFailure() {
-		return op.Response{HasFailed: true, Remark: "Redis answers: " + state.Short(reply.text)}
+		return op.Response{HasFailed: true, Remark: "Redis responds: " + state.Short(reply.text)}
 	}
 	response := op.Response{Rows: reply.count(), Digest: reply.digest(0)}
 	switch r.role() {

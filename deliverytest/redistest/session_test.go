@@ -77,7 +77,7 @@ func TestOperations(t *testing.T) {
 			p := newProcess(t, newServer(t), nil)
 			p.expect(c.commands, c.replies)
 			if p.each(nameAndRows) != c.operations {
-				t.Errorf("the steps are %s\nwant %s", p.each(nameAndRows), c.operations)
+				t.Errorf("the operations are %s\nwant %s", p.each(nameAndRows), c.operations)
 			}
 		})
 	}
@@ -152,13 +152,13 @@ func TestUnsupported(t *testing.T) {
 	s := newServer(t)
 	for command, want := range map[string]string{
 		"blpop jobs 0": "as a broker (BLPOP)", "XREADGROUP GROUP g c STREAMS s >": "as a broker (XREADGROUP)", "SUBSCRIBE news": "as a broker (SUBSCRIBE)",
-		"EVAL return(1) 1 asynq:{default}:t:1": "as a broker (asynq)", "SENTINEL masters": "for a Sentinel",
+		"EVAL return(1) 1 asynq:{default}:t:1": "as a broker (asynq)", "SENTINEL masters": "as a Sentinel",
 	} {
 		p := newProcess(t, s, nil)
 		p.expect(command, "ERR")
 		p.mu.Lock()
 		if len(p.refusals) != 1 || !strings.Contains(p.refusals[0], want) {
-			t.Errorf("%s gets the refusals %q", command, p.refusals)
+			t.Errorf("%s ends the run with %q", command, p.refusals)
 		}
 		p.mu.Unlock()
 	}

@@ -73,7 +73,7 @@ var (
 // asBroker is the format of the error message for a service that uses Redis as a message broker.
 // The argument names the command or library.
 const asBroker = "the service uses Redis as a broker (%s), which is not supported. " +
-	"Test its handler as a function, and let a fake that calls Process.Publish stand for what it sends"
+	"Test its handler in process, and replace its publisher by a fake that calls Process.Publish"
 
 // parse classifies the command with the given verb and arguments. db is the database that the
 // client has selected, and addr is the address of the client's proxy.
@@ -85,7 +85,7 @@ func (s *server) parse(words []string, db int, addr *net.TCPAddr) (c cmd, err er
 		c.whyUnsupported = fmt.Sprintf(asBroker, c.verb)
 	case c.verb == "SENTINEL":
 		c.role = unsupported
-		c.whyUnsupported = "a client takes Redis for a Sentinel, which is not supported. " +
+		c.whyUnsupported = "a client uses Redis as a Sentinel, which is not supported. " +
 			"Give it redistest.Addr as the address of a single server"
 	case other != nil:
 		c.words = other

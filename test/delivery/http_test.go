@@ -133,7 +133,7 @@ func httpCases() []testCase {
 			a.memory[e.ID] = true
 			return request(ctx, "POST", url+"/debits?seen="+seen, "", e.ID)
 		}))},
-		{name: "httpProxy", fails: "takes bank for a proxy", test: messages(calling(nil, func(ctx context.Context, _ *app, url string, _ event) error {
+		{name: "httpProxy", fails: "uses bank as an HTTP proxy", test: messages(calling(nil, func(ctx context.Context, _ *app, url string, _ event) error {
 			return request(ctx, "CONNECT", url, "", "")
 		}))},
 		{name: "httpPanic", fails: "the handler of bank panics: broken", test: messages(calling(func(*deliverytest.Process) http.Handler {

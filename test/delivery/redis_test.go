@@ -310,7 +310,7 @@ func redisMisuseCases() []testCase {
 		{name: "asynq", fails: `uses Redis as a broker \(asynq\)`, test: sending("SADD asynq:queues default")},
 		{name: "no server", fails: "neither redis-server nor valkey-server is in PATH. Install .*" + redisVariable, test: withVariables("", "")},
 		{name: "wrong server", fails: redisVariable + " names no program", test: withVariables("", "/missing/redis-server")},
-		{name: "wrong seed", fails: `redistest.Seed: "SET A 1" is no command that writes keys`, test: messages(service{Start: func(p *deliverytest.Process) (deliverytest.Handler[event], error) {
+		{name: "wrong seed", fails: `redistest.Seed: "SET A 1" is not a command that writes keys`, test: messages(service{Start: func(p *deliverytest.Process) (deliverytest.Handler[event], error) {
 			redistest.Seed(p, "SET a 1")
 			return nil, nil
 		}})},

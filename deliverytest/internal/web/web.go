@@ -110,8 +110,8 @@ func (x *proxy) Serve(ctx context.Context, conn net.Conn) {
 			"gRPC, WebSockets and other protocols need a server of the test's own; see Program.Routes")
 		return
 	case r.Method == http.MethodConnect, r.URL.IsAbs():
-		x.gate.Refuse("a client takes " + x.name + ` for a proxy. ` +
-			`Turn that off, as with "HTTPS_PROXY=" and "HTTP_PROXY=" in Env, and serve the hosts behind it`)
+		x.gate.Refuse("a client uses " + x.name + ` as an HTTP proxy. ` +
+			`Turn that off, as with "HTTPS_PROXY=" and "HTTP_PROXY=" in Env, and stub the hosts behind the proxy`)
 		return
 	case r.Header.Get("Expect") != "":
 		io.WriteString(conn, "HTTP/1.1 100 Continue\r\n\r\n")
@@ -215,7 +215,7 @@ func (x *proxy) apply(o op.Operation, key string, r *http.Request, body []byte) 
 	first.Lock()
 	defer first.Unlock()
 	if first.response != nil {
-		response.Remark = x.name + " knows the idempotency key, and repeats its answer"
+		response.Remark = x.name + " has seen the idempotency key before, and repeats its response"
 		if first.fields != fields {
 			response.Outcome = op.KeyReused
 		}
@@ -233,7 +233,7 @@ func (x *proxy) apply(o op.Operation, key string, r *http.Request, body []byte) 
 	w.Result()
 	switch hasSucceeded := w.Code < 300 || w.Code == http.StatusFound || w.Code == http.StatusSeeOther; {
 	case !hasSucceeded:
-		response.Remark = fmt.Sprintf("%s answers with the status %d", x.name, w.Code)
+		response.Remark = fmt.Sprintf("%s responds with the status %d", x.name, w.Code)
 	case o.Kind == op.HTTPWrite:
 		first.response = w
 		first.fields = fields
