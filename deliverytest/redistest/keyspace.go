@@ -74,7 +74,7 @@ func newKeyspace() keyspace { return keyspace{map[key]entry{}, map[string][]stri
 func (s keyspace) clone() keyspace {
 	c := newKeyspace()
 	for k, e := range s.entries {
-		c.entries[k] = entry{content: e.content, keyPattern: e.keyPattern}
+		c.entries[k] = entry{content: e.content, keyPattern: e.keyPattern, use: unused}
 	}
 	for name, rows := range s.published {
 		c.published[name] = slices.Clone(rows)
