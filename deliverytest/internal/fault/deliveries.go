@@ -13,7 +13,7 @@ import (
 // the shortest from there on. If the pauses suffice, the engine repeats the run while no other competes with it.
 
 // briefOutage is its length, and highestLimit the most deliveries that a run waits for.
-const briefOutage, highestLimit = 10 * time.Second, 100
+const briefOutage, maxDeliveryLimit = 10 * time.Second, 100
 
 // deliveries follows a consumer from the first time that it sends a message back without a delay.
 type deliveries struct {
@@ -21,24 +21,24 @@ type deliveries struct {
 	requeues []time.Time
 	skipped  time.Duration
 	// limit is where the broker drops the message. attempts counts those that have failed up to the last requeue, and most those of one delivery.
-	limit, attempts, most int
+	limit, attempts, maxPerDelivery int
 }
 
 func (d *deliveries) add(r op.Requeue, attempts int, now time.Time) {
 	if r.IsDelayed && d.requeues == nil {
 		return
 	}
-	d.limit, d.attempts, d.most, d.skipped = r.Limit, attempts, max(d.most, attempts-d.attempts), d.skipped+r.Skipped
+	d.limit, d.attempts, d.maxPerDelivery, d.skipped = r.Limit, attempts, max(d.maxPerDelivery, attempts-d.attempts), d.skipped+r.Skipped
 	d.requeues = append(d.requeues, now.Add(d.skipped))
 }
 
 // areLimited reports whether the broker counts them, and has not dropped the message.
-func (d *deliveries) areLimited() bool {
-	return len(d.requeues) > 0 && len(d.requeues) <= d.limit && d.limit <= highestLimit
+func (d *deliveries) mayBeDropped() bool {
+	return len(d.requeues) > 0 && len(d.requeues) <= d.limit && d.limit <= maxDeliveryLimit
 }
 
 // paused returns the time that the consumer has let pass. The pause before its first requeue counts as the shortest.
-func (d *deliveries) paused() (sum time.Duration) {
+func (d *deliveries) totalPause() (sum time.Duration) {
 	var pause time.Duration
 	for i := len(d.requeues) - 1; i > 0; i-- {
 		if measured := d.requeues[i].Sub(d.requeues[i-1]); i == len(d.requeues)-1 || measured < pause {

@@ -60,22 +60,22 @@ func TestNames(t *testing.T) {
 
 // TestTable says which steps each row fits. Users store its name.
 func TestTable(t *testing.T) {
-	second := op.Operation{Kind: op.Write, Name: optest.Name("UPDATE c"), MayLoseTx: true}
-	steps := []op.Operation{second, insert, poll, publish, unconfirmed, transient, unrouted, fetch, send, reply}
+	secondWrite := op.Operation{Kind: op.Write, Name: optest.Name("UPDATE c"), MayLoseTx: true}
+	operations := []op.Operation{secondWrite, insert, poll, publish, unconfirmed, transient, unrouted, fetch, send, reply}
 	want := map[string][]op.Operation{
-		"crash":           {second, insert, publish, unconfirmed, transient, unrouted, fetch, send, reply},
+		"crash":           {secondWrite, insert, publish, unconfirmed, transient, unrouted, fetch, send, reply},
 		"no confirmation": {unconfirmed},
-		"failure":         {second, insert, poll, publish, transient, unrouted, fetch, send},
-		"outage":          {second, insert, publish, transient, unrouted, fetch, send},
+		"failure":         {secondWrite, insert, poll, publish, transient, unrouted, fetch, send},
+		"outage":          {secondWrite, insert, publish, transient, unrouted, fetch, send},
 		"late answer":     {insert, publish, transient, unrouted},
-		"deadlock":        {second},
+		"deadlock":        {secondWrite},
 		"rate limit":      {fetch, send},
 		"lost answer":     {reply},
 		"broker restart":  {transient},
 		"no queue":        {unrouted},
 	}
 	for _, kind := range Table {
-		for _, o := range steps {
+		for _, o := range operations {
 			if fits := slices.ContainsFunc(want[kind.Name], func(w op.Operation) bool { return w.Name == o.Name }); (kind.Fits != nil && kind.Fits(o)) != fits {
 				t.Errorf("%s fits %s: want %v", kind.Name, o.Name, fits)
 			}
@@ -84,39 +84,39 @@ func TestTable(t *testing.T) {
 }
 
 func TestMeet(t *testing.T) {
-	words := map[string]string{"": "ok", "FAILS": "fails", "FAILS, and its session ends": "ends", AmbiguousFailure.Remark: "late", Crash.Remark: "crash", NoConfirmation.Remark: "lost", Pause.Remark: "paused"}
+	words := map[string]string{"": "ok", "FAILS": "fails", "FAILS, and its session ends": "ends", AmbiguousFailure.Remark: "ambiguous", Crash.Remark: "crash", NoConfirmation.Remark: "lost", Pause.Remark: "paused"}
 	for _, test := range []struct {
-		name   string
-		faults []Fault
-		steps  []op.Operation
+		name       string
+		faults     []Fault
+		operations []op.Operation
 		// want has a word for each step, and then what is true of the fault.
 		want string
 	}{
 		{"no fault", nil, []op.Operation{insert, ack}, "ok ok"},
 		{"another message", []Fault{{Kind: Crash, Message: 1, Operation: optest.ID("INSERT a")}}, []op.Operation{insert}, "ok"},
-		{"a repeated step", []Fault{{Kind: Crash, Operation: optest.ID("INSERT a (2)")}}, []op.Operation{insert, insert}, "ok crash injected"},
+		{"a repeated operation", []Fault{{Kind: Crash, Operation: optest.ID("INSERT a (2)")}}, []op.Operation{insert, insert}, "ok crash injected"},
 		{"a pause", []Fault{{Kind: Pause, Operation: optest.ID("INSERT a")}}, []op.Operation{insert, update}, "paused ok"},
-		{"a retry", []Fault{{Kind: Failure, Operation: optest.ID("INSERT a")}}, []op.Operation{insert, insert, ack}, "fails ok ok injected sequel"},
+		{"a retry", []Fault{{Kind: Failure, Operation: optest.ID("INSERT a")}}, []op.Operation{insert, insert, ack}, "fails ok ok injected later-operation"},
 		{"an ignored error", []Fault{{Kind: Failure, Operation: optest.ID("INSERT a")}}, []op.Operation{insert, publish, ack}, "fails ok ok injected swallowed"},
-		{"an ignored answer", []Fault{{Kind: AmbiguousFailure, Operation: optest.ID("INSERT a")}}, []op.Operation{insert, ack}, "late ok injected swallowed"},
+		{"an ignored ambiguous failure", []Fault{{Kind: AmbiguousFailure, Operation: optest.ID("INSERT a")}}, []op.Operation{insert, ack}, "ambiguous ok injected swallowed"},
 		{"a loss is no error", []Fault{{Kind: NoConfirmation, Operation: optest.ID("publish u")}}, []op.Operation{unconfirmed, ack}, "lost ok injected"},
 		{"the error of a relay", []Fault{{Kind: Failure, Operation: optest.ID("publish t")}}, []op.Operation{poll, publish, ack}, "ok fails ok injected relay"},
-		{"an outage of one server", []Fault{{Kind: Outage, Operation: optest.ID("INSERT a")}}, []op.Operation{insert, publish, update}, "ends ok fails injected sequel down"},
-		{"the end of an outage", []Fault{{Kind: Outage, Operation: optest.ID("INSERT a")}}, []op.Operation{insert, update, insert, insert, insert}, "ends fails fails fails ok injected sequel"},
-		{"a woken relay", []Fault{{Kind: Failure, Operation: optest.ID("publish t")}, {Kind: Crash, Operation: optest.ID("publish t (2)")}}, []op.Operation{publish, insert, publish}, "fails ok crash injected"},
+		{"an outage of one server", []Fault{{Kind: Outage, Operation: optest.ID("INSERT a")}}, []op.Operation{insert, publish, update}, "ends ok fails injected later-operation down"},
+		{"the end of an outage", []Fault{{Kind: Outage, Operation: optest.ID("INSERT a")}}, []op.Operation{insert, update, insert, insert, insert}, "ends fails fails fails ok injected later-operation"},
+		{"a fallback relay", []Fault{{Kind: Failure, Operation: optest.ID("publish t")}, {Kind: Crash, Operation: optest.ID("publish t (2)")}}, []op.Operation{publish, insert, publish}, "fails ok crash injected"},
 		{"a second fault waits for the first", []Fault{{Kind: Failure, Operation: optest.ID("publish t")}, {Kind: Crash, Operation: optest.ID("INSERT a")}}, []op.Operation{insert, publish}, "ok fails injected"},
 		{"a second fault during an outage", []Fault{{Kind: Outage, Operation: optest.ID("INSERT a")}, {Kind: Failure, Operation: optest.ID("publish t")}}, []op.Operation{insert, publish, update}, "ends fails fails injected down"},
-		{"another first step", []Fault{{Kind: Failure, Operation: optest.ID("SELECT a"), IsAtFirst: true}}, []op.Operation{unconfirmed, insert, insert}, "ok fails ok injected sequel"},
-		{"an outage without answers", []Fault{{Kind: Outage, Operation: optest.ID("publish t")}}, []op.Operation{publish, unconfirmed}, "fails lost injected sequel down"},
+		{"another first operation", []Fault{{Kind: Failure, Operation: optest.ID("SELECT a"), IsAtFirst: true}}, []op.Operation{unconfirmed, insert, insert}, "ok fails ok injected later-operation"},
+		{"an outage without responses", []Fault{{Kind: Outage, Operation: optest.ID("publish t")}}, []op.Operation{publish, unconfirmed}, "fails lost injected later-operation down"},
 	} {
-		f, w := newState(3, test.faults...), op.NewWork(0, false)
+		s, w := newState(3, test.faults...), op.NewWork(0, false)
 		var got []string
-		for _, o := range test.steps {
-			got = append(got, words[f.Meet(w, o, time.Time{}).Remark])
+		for _, o := range test.operations {
+			got = append(got, words[s.Meet(w, o, time.Time{}).Remark])
 		}
-		for i, isTrue := range []bool{f.IsInjected(), f.Last().HasLaterOperation, f.IsDown(), f.IsSwallowed(), f.Last().IsInRelay} {
+		for i, isTrue := range []bool{s.IsInjected(), s.Last().HasLaterOperation, s.IsDown(), s.IsSwallowed(), s.Last().IsInRelay} {
 			if isTrue {
-				got = append(got, []string{"injected", "sequel", "down", "swallowed", "relay"}[i])
+				got = append(got, []string{"injected", "later-operation", "down", "swallowed", "relay"}[i])
 			}
 		}
 		if got := strings.Join(got, " "); got != test.want {
@@ -126,18 +126,18 @@ func TestMeet(t *testing.T) {
 }
 
 func TestOutageStaysInItsWork(t *testing.T) {
-	f, w, start := newState(9, Fault{Kind: Outage, Operation: optest.ID("INSERT a")}), op.NewWork(0, false), time.Unix(100, 0)
+	s, w, start := newState(9, Fault{Kind: Outage, Operation: optest.ID("INSERT a")}), op.NewWork(0, false), time.Unix(100, 0)
 	for _, seconds := range []time.Duration{0, 1, 5, 7} {
-		f.Meet(w, insert, start.Add(seconds*time.Second))
+		s.Meet(w, insert, start.Add(seconds*time.Second))
 	}
-	if effect := f.Meet(op.NewWork(0, false), insert, start); effect.GivesError() || f.Backoff() != 4*time.Second {
-		t.Errorf("a redelivery meets %+v, and the backoff is %v", effect, f.Backoff())
+	if effect := s.Meet(op.NewWork(0, false), insert, start); effect.GivesError() || s.Backoff() != 4*time.Second {
+		t.Errorf("a redelivery meets %+v, and the backoff is %v", effect, s.Backoff())
 	}
 }
 
-func TestOutageUsesUpDeliveries(t *testing.T) {
+func TestOutageReachesDeliveryLimit(t *testing.T) {
 	const ms = time.Millisecond
-	each := func(d time.Duration) func(int) time.Duration { return func(int) time.Duration { return d } }
+	constant := func(d time.Duration) func(int) time.Duration { return func(int) time.Duration { return d } }
 	for _, test := range []struct {
 		name  string
 		pause func(attempt int) time.Duration
@@ -147,56 +147,56 @@ func TestOutageUsesUpDeliveries(t *testing.T) {
 		attempts   int
 		endsByTime bool
 	}{
-		{"no pause", each(ms), 99, 20, 21, false},
-		{"short pause", each(400 * ms), 99, 20, 21, false},
-		{"pause", each(time.Second), 99, 20, 10, true},
-		{"long pause", each(5 * time.Second), 99, 20, 3, true},
+		{"no pause", constant(ms), 99, 20, 21, false},
+		{"short pause", constant(400 * ms), 99, 20, 21, false},
+		{"pause", constant(time.Second), 99, 20, 10, true},
+		{"long pause", constant(5 * time.Second), 99, 20, 3, true},
 		{"growing pause", func(n int) time.Duration { return 10 * ms << n }, 99, 20, 10, true},
 		{"busy machine", func(n int) time.Duration { return 300*ms + time.Duration(n%3)*600*ms }, 99, 20, 21, false},
-		{"then in place", each(100 * ms), 2, 20, 4, false},
-		{"no limit", each(ms), 99, 0, 3, false},
-		{"high limit", each(ms), 99, 1 << 30, 3, false},
+		{"then in place", constant(100 * ms), 2, 20, 4, false},
+		{"no limit", constant(ms), 99, 0, 3, false},
+		{"high limit", constant(ms), 99, 1 << 30, 3, false},
 	} {
-		f, w, now := newState(3, Fault{Kind: Outage, Operation: optest.ID("INSERT a")}), op.NewWork(0, false), time.Unix(100, 0)
-		for effect := f.Meet(w, insert, now); effect.GivesError(); effect = f.Meet(w, insert, now) {
-			if f.Failures() <= test.requeues {
-				f.Requeued(op.Requeue{Limit: test.limit}, now)
+		s, w, now := newState(3, Fault{Kind: Outage, Operation: optest.ID("INSERT a")}), op.NewWork(0, false), time.Unix(100, 0)
+		for effect := s.Meet(w, insert, now); effect.GivesError(); effect = s.Meet(w, insert, now) {
+			if s.Failures() <= test.requeues {
+				s.Requeued(op.Requeue{Limit: test.limit}, now)
 			}
-			now = now.Add(test.pause(f.Failures()))
+			now = now.Add(test.pause(s.Failures()))
 		}
-		if f.Failures() != test.attempts || f.HasEndedByTime() != test.endsByTime {
-			t.Errorf("%s: it lasts for %d attempts, and HasEndedByTime is %v", test.name, f.Failures(), f.HasEndedByTime())
+		if s.Failures() != test.attempts || s.HasEndedByTime() != test.endsByTime {
+			t.Errorf("%s: it lasts for %d attempts, and HasEndedByTime is %v", test.name, s.Failures(), s.HasEndedByTime())
 		}
 	}
 }
 
 func TestOutageOutlastsRetriesInEachDelivery(t *testing.T) {
 	const tries, limit = 5, 10
-	f, w, now := newState(tries+1, Fault{Kind: Outage, Operation: optest.ID("INSERT a")}), op.NewWork(0, false), time.Unix(100, 0)
-	for effect := f.Meet(w, insert, now); effect.GivesError(); effect = f.Meet(w, insert, now) {
-		if f.Failures()%tries == 0 {
-			f.Requeued(op.Requeue{Limit: limit}, now)
+	s, w, now := newState(tries+1, Fault{Kind: Outage, Operation: optest.ID("INSERT a")}), op.NewWork(0, false), time.Unix(100, 0)
+	for effect := s.Meet(w, insert, now); effect.GivesError(); effect = s.Meet(w, insert, now) {
+		if s.Failures()%tries == 0 {
+			s.Requeued(op.Requeue{Limit: limit}, now)
 		}
 	}
-	if got := f.Failures(); got < tries*limit {
+	if got := s.Failures(); got < tries*limit {
 		t.Errorf("it lasts for only %d attempts", got)
 	}
 }
 
 func TestMeetPoll(t *testing.T) {
-	f, w := newState(3, Fault{Kind: Failure, Operation: poll.Name.First()}), op.NewWork(0, false)
-	if got := []op.Verdict{f.MeetPoll(w, optest.Name("poll other")).Before, f.MeetPoll(w, poll.Name).Before, f.MeetPoll(w, poll.Name).Before}; !slices.Equal(got, []op.Verdict{op.Pass, op.Fail, op.Pass}) {
+	s, w := newState(3, Fault{Kind: Failure, Operation: poll.Name.First()}), op.NewWork(0, false)
+	if got := []op.Verdict{s.MeetPoll(w, optest.Name("poll other")).Before, s.MeetPoll(w, poll.Name).Before, s.MeetPoll(w, poll.Name).Before}; !slices.Equal(got, []op.Verdict{op.Pass, op.Fail, op.Pass}) {
 		t.Errorf("got %v", got)
 	}
 }
 
 func TestMeetReturn(t *testing.T) {
-	f, w := newState(3, Fault{Kind: Crash, Operation: op.Acknowledgement.First()}), op.NewWork(0, false)
-	if !f.MeetReturn(w) || f.MeetReturn(w) {
+	s, w := newState(3, Fault{Kind: Crash, Operation: op.Acknowledgement.First()}), op.NewWork(0, false)
+	if !s.MeetReturn(w) || s.MeetReturn(w) {
 		t.Error("only the first return should crash")
 	}
-	f = newState(3, Fault{Kind: Failure, Operation: insert.Name.First()})
-	if f.Meet(w, insert, time.Time{}); f.MeetReturn(w) || !f.IsSwallowed() {
+	s = newState(3, Fault{Kind: Failure, Operation: insert.Name.First()})
+	if s.Meet(w, insert, time.Time{}); s.MeetReturn(w) || !s.IsSwallowed() {
 		t.Error("nil after an error should count as swallowed")
 	}
 }

@@ -147,11 +147,11 @@ func (f *Injection) endIfDue(attempts int) {
 	failures := f.failures.Max()
 	switch {
 	case failures < attempts: // a bounded retry may still give up
-	case !d.areLimited(): // the broker will not drop the message, or has dropped it
+	case !d.mayBeDropped(): // the broker will not drop the message, or has dropped it
 		f.Phase = Over
-	case failures-d.attempts >= max(d.most+1, attempts-1): // the consumer now retries in place, or lets the broker wait
+	case failures-d.attempts >= max(d.maxPerDelivery+1, attempts-1): // the consumer now retries in place, or lets the broker wait
 		f.Phase = Over
-	case d.paused() >= briefOutage: // the consumer has outlasted the outage
+	case d.totalPause() >= briefOutage: // the consumer has outlasted the outage
 		f.Phase = Over
 	}
 }

@@ -175,7 +175,7 @@ func (s *State) Backoff() (longest time.Duration) {
 func (s *State) HasEndedByTime() bool {
 	return s.has(func(f *Injection) bool {
 		d := &f.deliveries
-		return f.Phase == Over && d.areLimited() && d.paused() >= briefOutage && d.skipped < briefOutage
+		return f.Phase == Over && d.mayBeDropped() && d.totalPause() >= briefOutage && d.skipped < briefOutage
 	})
 }
 

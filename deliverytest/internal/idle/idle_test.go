@@ -23,134 +23,134 @@ type process struct {
 	isInTx bool
 }
 
-func start(t *testing.T, h *Profile, mode Mode) *process {
-	w := &Watch{Profile: h, Faults: new(fault.State), Mode: mode, Timeout: timeout}
+func start(t *testing.T, profile *Profile, mode Mode) *process {
+	w := &Watch{Profile: profile, Faults: new(fault.State), Mode: mode, Timeout: timeout}
 	return &process{Tracker: w.NewTracker(), T: t, now: time.Unix(1000, 0)}
 }
 
 // learning returns a process that has started, and has made the given statements every second while it was idle.
-func learning(t *testing.T, routines ...string) *process {
+func startLearning(t *testing.T, backgroundQueries ...string) *process {
 	p := start(t, new(Profile), FaultFree)
 	p.watch.Learn(p.now, func() {})
-	p.does("SELECT version", 1)
+	p.execute("SELECT version", 1)
 	p.Phase, p.watch.Learner.IsIdle = Idle, true
 	for range 2 {
-		for _, name := range routines {
-			p.does(name, 0)
+		for _, name := range backgroundQueries {
+			p.execute(name, 0)
 		}
-		p.sleeps(time.Second)
+		p.sleep(time.Second)
 	}
 	p.watch.Learner.IsIdle = false
 	return p
 }
 
 // relayHabits returns those of a program whose relay polls every second.
-func relayHabits(t *testing.T) *Profile {
-	p := learning(t, poll)
-	p.gets()
-	p.does(insert, 1)
-	p.does(poll, 1)
-	p.does(mark, 1)
-	p.does(poll, 0)
-	p.rests()
+func relayProfile(t *testing.T) *Profile {
+	p := startLearning(t, poll)
+	p.startWork()
+	p.execute(insert, 1)
+	p.execute(poll, 1)
+	p.execute(mark, 1)
+	p.execute(poll, 0)
+	p.becomeIdle()
 	return p.watch.Clone()
 }
 
-func (p *process) sleeps(d time.Duration) { p.now = p.now.Add(d) }
+func (p *process) sleep(d time.Duration) { p.now = p.now.Add(d) }
 
-func (p *process) gets() {
+func (p *process) startWork() {
 	p.Phase, p.Work = Working, op.NewWork(0, false)
 	p.Advances(p.now)
 }
 
-func (p *process) sends(name string) Request {
+func (p *process) send(name string) Request {
 	verb, _, _ := strings.Cut(name, " ")
 	kinds := map[string]op.Kind{"SELECT": op.Query, "INSERT": op.Write, "UPDATE": op.Write, "BEGIN": op.Begin, "COMMIT": op.Commit, "publish": op.Publish}
 	return p.Sends(op.Operation{Kind: kinds[verb], Name: optest.Name(name), Text: name, Shape: name}, p.now)
 }
 
 // does makes a step that returns or changes the given number of rows.
-func (p *process) does(name string, rows int) Request {
+func (p *process) execute(name string, rows int) Request {
 	p.isInTx = name == "BEGIN" || p.isInTx && name != "COMMIT"
-	q := p.sends(name)
-	p.Receives(q, op.Response{Rows: rows, IsInTx: p.isInTx}, p.now)
-	return q
+	req := p.send(name)
+	p.Receives(req, op.Response{Rows: rows, IsInTx: p.isInTx}, p.now)
+	return req
 }
 
-func (p *process) awaits(want string) {
+func (p *process) wantAwaited(want string) {
 	p.Helper()
 	if got := p.AwaitedPoll(false, p.now); got != want {
 		p.Errorf("it waits for %q, want %q", got, want)
 	}
 }
 
-func (p *process) rests() {
+func (p *process) becomeIdle() {
 	p.Helper()
-	p.awaits("")
-	if p.sleeps(p.Quiet()); !p.BecomesIdle(p.Events, p.Quiet(), p.now) {
-		p.Error("it is not at rest")
+	p.wantAwaited("")
+	if p.sleep(p.Quiet()); !p.BecomesIdle(p.Events, p.Quiet(), p.now) {
+		p.Error("it is not idle")
 	}
 	p.Phase = Idle
 }
 
 // The next five tests follow the list in the package comment.
 
-func TestStepUnderWay(t *testing.T) {
+func TestOperationInProgress(t *testing.T) {
 	p := start(t, new(Profile), WithFault)
-	p.gets()
-	event, q := p.Events, p.sends(insert)
+	p.startWork()
+	event, req := p.Events, p.send(insert)
 	if p.BecomesIdle(event, 0, p.now) {
-		t.Error("it rests during a step")
+		t.Error("it is idle during an operation")
 	}
-	if p.Receives(q, op.Response{}, p.now); p.BecomesIdle(event, 0, p.now) {
-		t.Error("it rests, although it has acted since it was asked")
+	if p.Receives(req, op.Response{}, p.now); p.BecomesIdle(event, 0, p.now) {
+		t.Error("it is idle, although it has acted since it was asked")
 	}
-	p.rests()
+	p.becomeIdle()
 }
 
 func TestOpenClaim(t *testing.T) {
-	p := start(t, relayHabits(t), WithFault)
-	p.gets()
-	p.does("BEGIN", 0)
-	p.does(poll, 1)
-	p.awaits("end the transaction in which its relay has found work")
-	p.does("COMMIT", 0)
-	p.does(poll, 0)
-	p.rests()
+	p := start(t, relayProfile(t), WithFault)
+	p.startWork()
+	p.execute("BEGIN", 0)
+	p.execute(poll, 1)
+	p.wantAwaited("end the transaction in which its relay has found work")
+	p.execute("COMMIT", 0)
+	p.execute(poll, 0)
+	p.becomeIdle()
 	if len(p.Work.Operations) != 1 || p.Work.Operations[0].Name.String() != "poll SELECT jobs" {
-		t.Errorf("the steps are %+v", p.Work.Operations)
+		t.Errorf("the operations are %+v", p.Work.Operations)
 	}
 }
 
-func TestPollAfterLastStep(t *testing.T) {
+func TestPollAfterLastOperation(t *testing.T) {
 	const repeat = "repeat its poll " + poll
-	p := start(t, relayHabits(t), WithFault)
-	p.gets()
-	early := p.sends(poll)
-	p.does(insert, 1)
+	p := start(t, relayProfile(t), WithFault)
+	p.startWork()
+	early := p.send(poll)
+	p.execute(insert, 1)
 	p.Receives(early, op.Response{}, p.now)
-	p.awaits(repeat)
-	p.does(poll, 1)
-	p.awaits(repeat)
-	p.does(poll, 1) // it has found a row twice without a step, so it has no use for that
-	p.awaits("")
+	p.wantAwaited(repeat)
+	p.execute(poll, 1)
+	p.wantAwaited(repeat)
+	p.execute(poll, 1) // it has found a row twice without a step, so it has no use for that
+	p.wantAwaited("")
 
-	p = start(t, relayHabits(t), FaultFree) // no result will show that the first poll has missed a row
-	p.gets()
-	p.does(poll, 0)
-	p.awaits(repeat)
-	p.does(poll, 0)
-	p.rests()
+	p = start(t, relayProfile(t), FaultFree) // no result will show that the first poll has missed a row
+	p.startWork()
+	p.execute(poll, 0)
+	p.wantAwaited(repeat)
+	p.execute(poll, 0)
+	p.becomeIdle()
 }
 
 func TestNewStatementMayComeAgain(t *testing.T) {
-	p := learning(t)
+	p := startLearning(t)
 	p.watch.Learner.IsIdle = true
-	p.does(poll, 0)
-	p.gets()
-	p.awaits("repeat " + poll)
-	p.sleeps(2 * ShortPeriod)
-	p.rests()
+	p.execute(poll, 0)
+	p.startWork()
+	p.wantAwaited("repeat " + poll)
+	p.sleep(2 * ShortPeriod)
+	p.becomeIdle()
 }
 
 func TestQuiet(t *testing.T) {
@@ -162,14 +162,14 @@ func TestQuiet(t *testing.T) {
 		message int
 		want    time.Duration
 	}{
-		{name: "as a rule"},
-		{name: "without a result", watch: Watch{Mode: FaultFree}, want: Reaction},
+		{name: "by default"},
+		{name: "in a fault-free run", watch: Watch{Mode: FaultFree}, want: Reaction},
 		{name: "before the fault", fault: fault.Crash, want: timeout / 4},
 		{name: "before the fault, with a stranded row", watch: Watch{IsStranded: true}, fault: fault.Crash, want: timeout},
 		{name: "before the fault of a later message", fault: fault.Crash, message: 1, want: Reaction},
 		{name: "with work from memory", lag: time.Second, want: 2*time.Second + Reaction},
 		{name: "after an early acknowledgement", watch: Watch{IsUnacknowledged: true}, want: timeout / 10},
-		{name: "after one, with the usual result", watch: Watch{IsUnacknowledged: true, Mode: Replay}, want: Reaction},
+		{name: "after an early acknowledgement, in a replay", watch: Watch{IsUnacknowledged: true, Mode: Replay}, want: Reaction},
 	} {
 		w, now := &test.watch, time.Unix(1000, 0)
 		w.Profile, w.Faults, w.Timeout = &Profile{lag: test.lag}, new(fault.State), timeout
@@ -185,28 +185,28 @@ func TestQuiet(t *testing.T) {
 }
 
 func TestFollower(t *testing.T) {
-	p := start(t, relayHabits(t), WithFault)
-	p.gets()
+	p := start(t, relayProfile(t), WithFault)
+	p.startWork()
 	if p.AwaitedPoll(true, p.now) == "" || p.AwaitedPoll(true, p.now.Add(timeout)) != "" || p.AwaitedPoll(false, p.now.Add(timeout)) == "" {
-		t.Error("only a replica that has waited long for a lock is excused from its poll")
+		t.Error("only a replica that has waited long for a lock may skip its poll")
 	}
 }
 
 // Users store these names.
-func TestSteps(t *testing.T) {
-	p := start(t, relayHabits(t), WithFault)
+func TestOperationNames(t *testing.T) {
+	p := start(t, relayProfile(t), WithFault)
 	var got []string
 	do := func(names ...string) {
 		for _, name := range names {
-			if q := p.does(name, 0); q.IsWork {
-				got = append(got, q.Name.String())
+			if req := p.execute(name, 0); req.IsWork {
+				got = append(got, req.Name.String())
 			}
 		}
 	}
 	do("SELECT version", insert)
 	p.Work = op.NewWork(0, false) // it takes over a message while it starts
 	do("SELECT version", "SELECT new", insert)
-	p.gets()
+	p.startWork()
 	do("BEGIN", poll, "COMMIT", "BEGIN", "SELECT new", mark, "publish t", "COMMIT")
 	// A publish has no session, as the statements of this test have none.
 	if got, want := strings.Join(got, ", "), "INSERT jobs, SELECT new, UPDATE jobs, publish t, COMMIT after publish t"; got != want {
@@ -216,17 +216,17 @@ func TestSteps(t *testing.T) {
 
 func TestRelayOrGauge(t *testing.T) {
 	const gauge = "SELECT statistics"
-	p := learning(t, poll, gauge)
-	p.gets()
-	p.does(poll, 1)
-	p.does(mark, 1)
+	p := startLearning(t, poll, gauge)
+	p.startWork()
+	p.execute(poll, 1)
+	p.execute(mark, 1)
 	for range 2 {
-		p.does(poll, 0)
-		p.does(gauge, 1)
+		p.execute(poll, 0)
+		p.execute(gauge, 1)
 	}
-	p.rests()
-	if h := p.watch.Profile; !h.IsRelay(poll) || h.IsRelay(gauge) || !h.IsPolled("jobs") || h.IsPolled("statistics") || !h.MayRelay() || len(h.polls()) != 1 {
-		t.Errorf("got %+v", h)
+	p.becomeIdle()
+	if profile := p.watch.Profile; !profile.IsRelay(poll) || profile.IsRelay(gauge) || !profile.IsPolled("jobs") || profile.IsPolled("statistics") || !profile.MayRelay() || len(profile.polls()) != 1 {
+		t.Errorf("got %+v", profile)
 	}
 }
 
@@ -243,8 +243,8 @@ func TestPollsWithoutWork(t *testing.T) {
 		{usage{name: optest.Name("DELETE outbox"), count: 2, period: time.Second}, true, false},
 	} {
 		test.usage.role = background
-		if h := (&Profile{shapes: map[string]usage{"": test.usage}}); h.HasPoll() != test.isAwaited || h.MayRelay() != test.isRelay {
-			t.Errorf("%+v: got %v and %v", test.usage, h.HasPoll(), h.MayRelay())
+		if profile := (&Profile{shapes: map[string]usage{"": test.usage}}); profile.HasPoll() != test.isAwaited || profile.MayRelay() != test.isRelay {
+			t.Errorf("%+v: got %v and %v", test.usage, profile.HasPoll(), profile.MayRelay())
 		}
 	}
 }
@@ -263,19 +263,19 @@ func TestLateWork(t *testing.T) {
 		{name: "a slow loop", late: []string{poll, mark}, idle: poll, want: "the poll SELECT jobs, which comes every 10s"},
 		{name: "a slow loop on an outbox", late: []string{"SELECT outbox"}, idle: "SELECT outbox", want: "the poll SELECT outbox, which comes every 10s"},
 	} {
-		p := learning(t)
-		p.gets()
-		p.does(insert, 1)
-		p.rests()
-		p.sleeps(10 * time.Second)
+		p := startLearning(t)
+		p.startWork()
+		p.execute(insert, 1)
+		p.becomeIdle()
+		p.sleep(10 * time.Second)
 		for _, name := range test.late {
-			p.does(name, 1)
+			p.execute(name, 1)
 		}
 		got, l := "", p.watch.Learner
 		if l.Late != nil {
 			window, since := l.Window(p.now), p.now
-			if p.sleeps(10 * time.Second); test.idle != "" {
-				p.does(test.idle, 0)
+			if p.sleep(10 * time.Second); test.idle != "" {
+				p.execute(test.idle, 0)
 			}
 			got = l.Conclude(window, since).String()
 		}
@@ -286,15 +286,15 @@ func TestLateWork(t *testing.T) {
 }
 
 func TestSkippedLoop(t *testing.T) {
-	p := learning(t)
+	p := startLearning(t)
 	l := p.watch.Learner
 	l.IsIdle = true
-	p.does(poll, 0) // it is seen once, so that nothing says that it is a loop
+	p.execute(poll, 0) // it is seen once, so that nothing says that it is a loop
 	l.IsIdle = false
-	p.sleeps(5 * time.Second)
-	p.gets()
-	p.rests()
-	if p.does(poll, 1); l.Late == nil || l.Window(p.now) != 0 {
+	p.sleep(5 * time.Second)
+	p.startWork()
+	p.becomeIdle()
+	if p.execute(poll, 1); l.Late == nil || l.Window(p.now) != 0 {
 		t.Fatalf("the late work is %+v", l.Late)
 	}
 	if got, want := l.Conclude(0, p.now).String(), "the poll SELECT jobs, which comes every 5s"; got != want {
@@ -304,13 +304,13 @@ func TestSkippedLoop(t *testing.T) {
 
 func TestLoopThatStartsLate(t *testing.T) {
 	for _, isAcknowledged := range []bool{true, false} { // before that, its handler may be waiting for something
-		p := learning(t)
-		if p.gets(); isAcknowledged {
+		p := startLearning(t)
+		if p.startWork(); isAcknowledged {
 			p.Work.Add(op.Operation{Kind: op.Ack, Name: op.Acknowledgement})
 		}
 		for range 4 {
-			p.does(poll, 0)
-			p.sleeps(time.Second)
+			p.execute(poll, 0)
+			p.sleep(time.Second)
 		}
 		if l := p.watch.Learner; (l.Late != nil) != isAcknowledged || isAcknowledged && len(l.Conclude(l.Window(p.now), p.now).BackgroundQueries()) != 1 {
 			t.Errorf("acknowledged %v: got %+v", isAcknowledged, l)
@@ -322,16 +322,16 @@ func TestAdoptPolls(t *testing.T) {
 	p := start(t, new(Profile), FaultFree)
 	p.watch.Learn(p.now, nil)
 	for i, want := range []bool{false, false, true} {
-		if p.does(poll, 0); p.watch.Learner.AdoptPolls() != want || p.watch.HasPoll() != want {
+		if p.execute(poll, 0); p.watch.Learner.AdoptPolls() != want || p.watch.HasPoll() != want {
 			t.Errorf("after round %d, want %v", i+1, want)
 		}
-		p.sleeps(2 * Settling)
+		p.sleep(2 * Settling)
 	}
 }
 
 func TestHangTime(t *testing.T) {
-	p := learning(t)
-	p.gets()
+	p := startLearning(t)
+	p.startWork()
 	p.Acknowledges(p.now.Add(4 * time.Second))
 	w := p.watch
 	for kind, want := range map[op.Kind]time.Duration{op.Ack: 0, op.Publish: 6 * time.Second, op.Write: 6*time.Second + Reaction} {
@@ -346,29 +346,29 @@ func TestHangTime(t *testing.T) {
 
 func TestHurry(t *testing.T) {
 	p := start(t, new(Profile), WithFault)
-	check := func(after time.Duration, expire, shift bool) {
+	expect := func(after time.Duration, expire, shift bool) {
 		t.Helper()
-		p.sleeps(after)
-		if e, a := p.Hurry(p.now); e != expire || a != shift {
-			t.Errorf("got %v and %v, want %v and %v", e, a, expire, shift)
+		p.sleep(after)
+		if gotExpire, gotShift := p.Hurry(p.now); gotExpire != expire || gotShift != shift {
+			t.Errorf("got %v and %v, want %v and %v", gotExpire, gotShift, expire, shift)
 		}
 	}
-	p.gets()
-	check(time.Minute, false, false) // before a fault, it gets no help
+	p.startWork()
+	expect(time.Minute, false, false) // before a fault, it gets no help
 	p.watch.Faults.Add(fault.Fault{Kind: fault.Crash})
 	p.watch.Faults.Begin()
-	check(0, true, false)
-	check(time.Second, false, false)
+	expect(0, true, false)
+	expect(time.Second, false, false)
 	p.Work.Counts[optest.Name(insert)] = 4
-	check(time.Second, true, true)
-	check(time.Minute, true, false)
+	expect(time.Second, true, true)
+	expect(time.Minute, true, false)
 }
 
 // A loop that was too slow to be learned is no work, until it finds some.
 func TestUnknownLoop(t *testing.T) {
 	const flags = "SELECT flags"
 	p := start(t, new(Profile), WithFault)
-	p.gets()
+	p.startWork()
 	for i, round := range []struct {
 		name    string
 		rows    int
@@ -378,14 +378,14 @@ func TestUnknownLoop(t *testing.T) {
 		{mark, 1, true}, {mark, 1, true}, {mark, 0, true}, {mark, 0, true}, {mark, 0, false}, {mark, 1, true},
 	} {
 		before := p.Events
-		p.sleeps(2 * time.Second)
-		if p.does(round.name, round.rows); (p.Events > before) != round.isEvent {
+		p.sleep(2 * time.Second)
+		if p.execute(round.name, round.rows); (p.Events > before) != round.isEvent {
 			t.Errorf("round %d counts as an event: %v", i, !round.isEvent)
 		}
 	}
-	p = learning(t)
-	p.gets()
-	if p.rests(); p.does(flags, 1).IsWork {
-		t.Error("a statement between two messages is a step of the first")
+	p = startLearning(t)
+	p.startWork()
+	if p.becomeIdle(); p.execute(flags, 1).IsWork {
+		t.Error("a statement between two messages is an operation of the first")
 	}
 }

@@ -25,10 +25,10 @@ type Learner struct {
 	onLate func()
 	began  time.Time
 	// novelty is the time of the last statement with a new shape, and isRepeating reports whether the program has gone on without one.
-	novelty     time.Time
-	isRepeating bool
+	lastNewShape time.Time
+	isRepeating  bool
 	// names holds those of the statements at the start.
-	names map[op.Name]bool
+	startupNames map[op.Name]bool
 	// skipped holds the routines that the run has once ended without.
 	skipped map[string]bool
 	// idleSince is the time of the last step before the run has last ended a message.
@@ -47,15 +47,15 @@ type LateWork struct {
 // Learn makes w learn, from the lasting part of its habits on. onLate is called for the first late work.
 func (w *Watch) Learn(now time.Time, onLate func()) {
 	w.Profile = w.Lasting()
-	w.Learner = &Learner{Profile: w.Profile, onLate: onLate, began: now, names: map[op.Name]bool{}, skipped: map[string]bool{}}
+	w.Learner = &Learner{Profile: w.Profile, onLate: onLate, began: now, startupNames: map[op.Name]bool{}, skipped: map[string]bool{}}
 }
 
 // sees records a publish or a statement.
-func (l *Learner) sees(t *Tracker, o op.Operation, now time.Time) {
+func (l *Learner) recordRequest(t *Tracker, o op.Operation, now time.Time) {
 	if o.Kind == op.Publish {
 		if t.isAfterWork() {
 			l.LastWork = now
-			l.noteLate(o, now)
+			l.recordLateWork(o, now)
 		}
 		return
 	}
@@ -64,11 +64,11 @@ func (l *Learner) sees(t *Tracker, o op.Operation, now time.Time) {
 	case u.role == background:
 		l.isRepeating = true
 	case u.count == 0, o.IsMigration:
-		l.novelty = now
-		if t.Phase == Starting && u.count == 0 && (o.IsMigration || !l.names[o.Name]) {
-			t.watch.Progress, l.names[o.Name] = now, true
+		l.lastNewShape = now
+		if t.Phase == Starting && u.count == 0 && (o.IsMigration || !l.startupNames[o.Name]) {
+			t.watch.Progress, l.startupNames[o.Name] = now, true
 		}
-	case now.Sub(l.novelty) > 2*Settling && now.Sub(l.LastWork) > 2*Settling:
+	case now.Sub(l.lastNewShape) > 2*Settling && now.Sub(l.LastWork) > 2*Settling:
 		l.isRepeating = true
 	}
 	if !u.last.IsZero() && !o.IsMigration {
@@ -85,63 +85,63 @@ func (l *Learner) sees(t *Tracker, o op.Operation, now time.Time) {
 	case t.Phase == Working:
 		u.role = inWork
 	case t.isAfterWork() && (u.role == inWork || state.IsOutbox(o.Name.Target) && !l.HasPoll()):
-		l.noteLate(o, now)
+		l.recordLateWork(o, now)
 	}
 	l.shapes[o.Shape] = u
 }
 
 // seesResponse records the answer to a statement that has succeeded.
-func (l *Learner) seesResponse(t *Tracker, o op.Operation, response op.Response, now time.Time) {
+func (l *Learner) recordResponse(t *Tracker, o op.Operation, response op.Response, now time.Time) {
 	u := l.shapes[o.Shape]
-	if u.role == inWork && u.isLoop(t, o, response, now) {
-		u.role, u.isSlowPoll, u.idle, l.hasLateLoop = background, true, &response, true
-		l.noteLate(o, now)
+	if u.role == inWork && u.detectLateLoop(t, o, response, now) {
+		u.role, u.isSlowPoll, u.idleResponse, l.hasLateLoop = background, true, &response, true
+		l.recordLateWork(o, now)
 	}
-	u.latest = &response
-	if u.idle == nil || t.Work == nil {
-		u.idle = &response
+	u.latestResponse = &response
+	if u.idleResponse == nil || t.Work == nil {
+		u.idleResponse = &response
 	}
-	isCounted := response.Rows != u.idle.Rows
-	u.hasCounted = u.hasCounted || isCounted
-	if u.finding == constant && (isCounted || u.showsWork(response)) {
-		u.finding = changed
+	rowCountDiffers := response.Rows != u.idleResponse.Rows
+	u.hasRowCountChanged = u.hasRowCountChanged || rowCountDiffers
+	if u.behavior == constant && (rowCountDiffers || u.showsWork(response)) {
+		u.behavior = changed
 	}
-	if response.Rows < u.idle.Rows { // it was first seen when it found work
-		u.idle = &response
+	if response.Rows < u.idleResponse.Rows { // it was first seen when it found work
+		u.idleResponse = &response
 	}
 	l.shapes[o.Shape] = u
 	switch {
-	case isCounted && u.mayFindWork() && l.skipped[o.Shape]: // an earlier message may have ended too soon
-		l.noteLate(o, now)
+	case rowCountDiffers && u.mayFindWork() && l.skipped[o.Shape]: // an earlier message may have ended too soon
+		l.recordLateWork(o, now)
 	case u.role != background && (o.Kind == op.Write || o.Kind == op.HTTPWrite) && response.Rows > 0:
 		l.LastWork = now
 		if t.isAfterWork() {
-			l.noteLate(o, now)
+			l.recordLateWork(o, now)
 		}
 	}
 }
 
 // isLoop is told the answer to a step. It reports whether that goes on without an effect, long after the acknowledgement.
 // It then belongs to a loop that has started late, as on a busy machine.
-func (u *usage) isLoop(t *Tracker, o op.Operation, response op.Response, now time.Time) bool {
-	isSame := u.latest != nil && response.Rows == u.latest.Rows && response.Digest == u.latest.Digest && (response.Rows == 0 || o.Kind == op.Query)
-	if u.futile++; !isSame || t.Phase != Working || t.Work.Counts[op.Acknowledgement] == 0 {
-		u.futile, u.futileSince = 0, now
+func (u *usage) detectLateLoop(t *Tracker, o op.Operation, response op.Response, now time.Time) bool {
+	isSame := u.latestResponse != nil && response.Rows == u.latestResponse.Rows && response.Digest == u.latestResponse.Digest && (response.Rows == 0 || o.Kind == op.Query)
+	if u.unchangedCount++; !isSame || t.Phase != Working || t.Work.Counts[op.Acknowledgement] == 0 {
+		u.unchangedCount, u.unchangedSince = 0, now
 	}
-	return u.futile >= 2 && now.Sub(u.futileSince) > 2*ShortPeriod
+	return u.unchangedCount >= 2 && now.Sub(u.unchangedSince) > 2*ShortPeriod
 }
 
 // isAfterWork reports whether the process is taken to be done with a message.
 func (t *Tracker) isAfterWork() bool { return t.Work != nil && t.Phase == Idle }
 
-func (l *Learner) noteLate(o op.Operation, now time.Time) {
+func (l *Learner) recordLateWork(o op.Operation, now time.Time) {
 	if l.Late == nil {
 		l.Late = &LateWork{o, now.Sub(l.idleSince)}
 		l.onLate()
 	}
 }
 
-func (l *Learner) seesIdle(t *Tracker) {
+func (l *Learner) recordIdle(t *Tracker) {
 	l.idleSince = t.Last
 	polls := l.polls()
 	for shape, u := range l.shapes {
@@ -154,7 +154,7 @@ func (l *Learner) seesIdle(t *Tracker) {
 
 // HasSettled reports whether a program that has been ready since the given time has since been for long enough without a new statement.
 func (l *Learner) HasSettled(ready, now time.Time) bool {
-	return min(now.Sub(ready), now.Sub(l.novelty)) > 2*Settling
+	return min(now.Sub(ready), now.Sub(l.lastNewShape)) > 2*Settling
 }
 
 // AdoptPolls reports whether a program that is starting only repeats itself. It then takes those statements for its polls.
@@ -194,7 +194,7 @@ func (l *Learner) Conclude(window time.Duration, since time.Time) *Profile {
 	hasLoop := window == 0 && l.hasSkippedLoop()
 	for shape, u := range l.shapes {
 		if u.role != background && window > 0 && u.last.After(since) {
-			u.role, u.isSlowPoll, u.period, u.idle, hasLoop = background, true, min(u.period, window), u.latest, true
+			u.role, u.isSlowPoll, u.period, u.idleResponse, hasLoop = background, true, min(u.period, window), u.latestResponse, true
 			l.shapes[shape] = u
 		}
 	}

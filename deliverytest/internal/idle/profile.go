@@ -30,44 +30,46 @@ type usage struct {
 	last   time.Time
 	period time.Duration
 	// idle is its answer when there is nothing to do, and latest the last one. Both are nil before the first.
-	idle, latest *op.Response
+	idleResponse, latestResponse *op.Response
 	// hasCounted reports whether the number of its rows has changed. Otherwise their content tells whether there is work.
-	hasCounted bool
-	finding    finding
+	hasRowCountChanged bool
+	behavior           behavior
 	// isSlowPoll is set for a routine that a run must wait for, whatever its period.
 	isSlowPoll bool
 	// futile counts how often in a row it has had the same answer as a step, and futileSince is the first of those times.
-	futile      int
-	futileSince time.Time
+	unchangedCount int
+	unchangedSince time.Time
 }
 
 // A finding is what the answers to a routine have shown.
-type finding int
+type behavior int
 
 const (
-	constant finding = iota
-	changed          // a message has changed it, and the program has not come to rest since
-	relay            // it was as before by then, so the program has done the work that it found
-	gauge            // it has stayed changed, as a statistic does
+	constant behavior = iota
+	changed           // a message has changed it, and the program has not come to rest since
+	relay             // it was as before by then, so the program has done the work that it found
+	gauge             // it has stayed changed, as a statistic does
 )
 
-func (u usage) isRelay() bool { return u.role == background && u.finding == relay }
+func (u usage) isRelay() bool { return u.role == background && u.behavior == relay }
 
 func (u usage) isFrequent() bool { return u.count > 1 && u.period < 2*ShortPeriod }
 
 // mayFindWork reports whether u is the poll of a relay, or may turn out to be.
-func (u usage) mayFindWork() bool { return u.isRelay() || u.role == background && u.finding == changed }
+func (u usage) mayFindWork() bool {
+	return u.isRelay() || u.role == background && u.behavior == changed
+}
 
 // showsWork reports whether a is another answer than the idle one.
 func (u usage) showsWork(response op.Response) bool {
-	return u.idle != nil && (response.Rows > u.idle.Rows || !u.hasCounted && response.Digest != u.idle.Digest)
+	return u.idleResponse != nil && (response.Rows > u.idleResponse.Rows || !u.hasRowCountChanged && response.Digest != u.idleResponse.Digest)
 }
 
 // whenIdle returns u after the program has come to rest.
 func (u usage) whenIdle() usage {
-	if u.finding == changed {
-		if u.finding = relay; u.showsWork(*u.latest) {
-			u.finding = gauge
+	if u.behavior == changed {
+		if u.behavior = relay; u.showsWork(*u.latestResponse) {
+			u.behavior = gauge
 		}
 	}
 	return u
@@ -88,26 +90,26 @@ type Profile struct {
 }
 
 // Clone returns a copy of h.
-func (h *Profile) Clone() *Profile {
-	c := *h
-	c.shapes = maps.Clone(h.shapes)
-	return &c
+func (p *Profile) Clone() *Profile {
+	clone := *p
+	clone.shapes = maps.Clone(p.shapes)
+	return &clone
 }
 
 // Lasting returns what another undisturbed run should start from.
-func (h *Profile) Lasting() *Profile {
-	c := &Profile{shapes: map[string]usage{}, lag: h.lag}
-	for shape, u := range h.shapes {
+func (p *Profile) Lasting() *Profile {
+	lasting := &Profile{shapes: map[string]usage{}, lag: p.lag}
+	for shape, u := range p.shapes {
 		if u.role == background {
 			u.last = time.Time{}
-			c.shapes[shape] = u
+			lasting.shapes[shape] = u
 		}
 	}
-	return c
+	return lasting
 }
 
-func (h *Profile) has(is func(usage) bool) bool {
-	for _, u := range h.shapes {
+func (p *Profile) has(is func(usage) bool) bool {
+	for _, u := range p.shapes {
 		if is(u) {
 			return true
 		}
@@ -116,39 +118,39 @@ func (h *Profile) has(is func(usage) bool) bool {
 }
 
 // IsRelay reports whether a relay has found work with the statement of the given shape.
-func (h *Profile) IsRelay(shape string) bool { return h.shapes[shape].isRelay() }
+func (p *Profile) IsRelay(shape string) bool { return p.shapes[shape].isRelay() }
 
 // ReadsOutbox reports whether a loop reads an outbox, whatever it has found there.
-func (h *Profile) ReadsOutbox() bool { return h.has(usage.readsOutbox) }
+func (p *Profile) ReadsOutbox() bool { return p.has(usage.readsOutbox) }
 
 // MayRelay reports whether the program has a relay, perhaps one that has found nothing so far.
-func (h *Profile) MayRelay() bool { return h.has(usage.isRelay) || h.ReadsOutbox() }
+func (p *Profile) MayRelay() bool { return p.has(usage.isRelay) || p.ReadsOutbox() }
 
 // HasStart reports whether the program makes a statement only as it starts.
-func (h *Profile) HasStart() bool { return h.has(func(u usage) bool { return u.role == atStart }) }
+func (p *Profile) HasStart() bool { return p.has(func(u usage) bool { return u.role == atStart }) }
 
 // HasPoll reports whether a run waits for any loop.
-func (h *Profile) HasPoll() bool { return len(h.polls()) > 0 }
+func (p *Profile) HasPoll() bool { return len(p.polls()) > 0 }
 
 // IsPolled reports whether a relay finds its work in a table.
-func (h *Profile) IsPolled(table string) bool {
-	return h.has(func(u usage) bool { return u.isRelay() && u.name.Target == table })
+func (p *Profile) IsPolled(table string) bool {
+	return p.has(func(u usage) bool { return u.isRelay() && u.name.Target == table })
 }
 
 // BackgroundQueries returns the statements that a program makes while it is idle.
-func (h *Profile) BackgroundQueries() (steps []op.Operation) {
-	for shape, u := range h.shapes {
+func (p *Profile) BackgroundQueries() (queries []op.Operation) {
+	for shape, u := range p.shapes {
 		if u.role == background {
-			steps = append(steps, op.Operation{Kind: op.Poll, Name: u.name, Shape: shape})
+			queries = append(queries, op.Operation{Kind: op.Poll, Name: u.name, Shape: shape})
 		}
 	}
-	return steps
+	return queries
 }
 
 // polls returns the shapes that must come round before a program is at rest, in order.
-func (h *Profile) polls() (shapes []string) {
-	hasRelay := h.has(usage.isRelay)
-	for shape, u := range h.shapes {
+func (p *Profile) polls() (shapes []string) {
+	hasRelay := p.has(usage.isRelay)
+	for shape, u := range p.shapes {
 		switch {
 		case u.role != background:
 		case u.mayFindWork():
@@ -165,26 +167,26 @@ func (h *Profile) polls() (shapes []string) {
 }
 
 // period returns that of the slowest poll.
-func (h *Profile) period() (longest time.Duration) {
-	for _, shape := range h.polls() {
-		longest = max(longest, h.shapes[shape].period)
+func (p *Profile) period() (longest time.Duration) {
+	for _, shape := range p.polls() {
+		longest = max(longest, p.shapes[shape].period)
 	}
 	return longest
 }
 
 // String says what a run waits for, if that takes long.
-func (h *Profile) String() string {
+func (p *Profile) String() string {
 	var waits []string
-	for _, shape := range h.polls() {
-		if u := h.shapes[shape]; u.period > 2*ShortPeriod {
+	for _, shape := range p.polls() {
+		if u := p.shapes[shape]; u.period > 2*ShortPeriod {
 			waits = append(waits, fmt.Sprintf("the poll %s, which comes every %v", u.name, u.period.Round(time.Second)))
 		}
 	}
-	if h.AckDelay > 2*ShortPeriod {
-		waits = append(waits, fmt.Sprintf("an acknowledgement that takes up to %v", h.AckDelay.Round(time.Second)))
+	if p.AckDelay > 2*ShortPeriod {
+		waits = append(waits, fmt.Sprintf("an acknowledgement that takes up to %v", p.AckDelay.Round(time.Second)))
 	}
-	if h.lag > 0 {
-		waits = append(waits, fmt.Sprintf("work that goes on from memory for %v", h.lag.Round(100*time.Millisecond)))
+	if p.lag > 0 {
+		waits = append(waits, fmt.Sprintf("work that goes on from memory for %v", p.lag.Round(100*time.Millisecond)))
 	}
 	return strings.Join(waits, ", and for ")
 }

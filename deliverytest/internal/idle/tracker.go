@@ -42,7 +42,7 @@ type Tracker struct {
 	// unknown holds what it has done with each shape that the undisturbed run has not seen.
 	unknown map[string]repetition
 	// expired is the last time that its messages were taken from it, or the end of a time in which they must not be.
-	expired time.Time
+	lastExpiry time.Time
 }
 
 // A transaction is one that a program has open.
@@ -61,7 +61,7 @@ type repetition struct {
 	response op.Response
 	at       time.Time
 	// isFutile is set while it comes slowly, changes nothing, and has the same answer each time.
-	isFutile bool
+	isIdleLoop bool
 }
 
 // NewTracker returns the tracker for a process that is starting.
@@ -94,41 +94,41 @@ type Request struct {
 }
 
 // PollName returns the name of a routine as a step.
-func (q Request) PollName() op.Name {
-	name := q.Name
+func (req Request) PollName() op.Name {
+	name := req.Name
 	name.IsPoll = true
 	return name
 }
 
 // Sends is told of each publish, and of each statement and request by HTTP of a program.
 func (t *Tracker) Sends(o op.Operation, now time.Time) Request {
-	q := Request{Operation: o, event: t.Events}
-	q.IsOutsideTx = false // that may be the transaction of a relay
+	req := Request{Operation: o, event: t.Events}
+	req.IsOutsideTx = false // that may be the transaction of a relay
 	if l := t.watch.Learner; l != nil && !o.IsTxControl() {
-		l.sees(t, o, now)
+		l.recordRequest(t, o, now)
 	}
 	switch role, last := t.watch.shapes[o.Shape].role, t.transactions[o.Session].lastOperation; {
 	case o.Kind == op.Publish:
-		q.IsWork = true
+		req.IsWork = true
 	case o.IsTxControl():
-		q.Name.After, q.IsWork = last, last != ""
+		req.Name.After, req.IsWork = last, last != ""
 	case t.Work == nil, role == background, role == atStart:
-		q.IsBackground = role == background
+		req.IsBackground = role == background
 	case role == unseen && t.watch.Learner != nil && t.Phase == Idle && o.IsStatement(): // the learner notices if it is work
-	case t.unknown[o.Shape].isFutile: // it must not keep the process from its rest
-		q.IsBackground = true
+	case t.unknown[o.Shape].isIdleLoop: // it must not keep the process from its rest
+		req.IsBackground = true
 		t.Work.Counts[o.Name]++ // unless that is waiting for a lease
 	default: // after a restart, the message can come before Start has returned
-		q.IsWork = t.Phase != Starting || role == inWork
+		req.IsWork = t.Phase != Starting || role == inWork
 	}
-	if q.IsOfStart = !q.IsWork && !q.IsBackground; q.IsWork {
+	if req.IsOfStart = !req.IsWork && !req.IsBackground; req.IsWork {
 		t.busy++
 	} else if !o.IsTxControl() {
 		current := t.roundOf(o.Shape)
 		current.count++
 		t.rounds[o.Shape] = current
 	}
-	return q
+	return req
 }
 
 func (t *Tracker) roundOf(shape string) round {
@@ -139,48 +139,48 @@ func (t *Tracker) roundOf(shape string) round {
 }
 
 // Receives is told the answer to any request. It reports whether that is a poll which has found work.
-func (t *Tracker) Receives(q Request, response op.Response, now time.Time) (hasFoundWork bool) {
-	if l := t.watch.Learner; l != nil && (q.IsStatement() || q.IsHTTP()) && !q.IsTxControl() && !response.HasFailed {
-		l.seesResponse(t, q.Operation, response, now)
+func (t *Tracker) Receives(req Request, response op.Response, now time.Time) (hasFoundWork bool) {
+	if l := t.watch.Learner; l != nil && (req.IsStatement() || req.IsHTTP()) && !req.IsTxControl() && !response.HasFailed {
+		l.recordResponse(t, req.Operation, response, now)
 	}
-	if t.watch.Learner == nil && (q.IsStatement() || q.Kind == op.HTTPRead) && !q.IsTxControl() && t.watch.shapes[q.Shape].role == unseen {
-		t.followUnknown(q, response, now)
+	if t.watch.Learner == nil && (req.IsStatement() || req.Kind == op.HTTPRead) && !req.IsTxControl() && t.watch.shapes[req.Shape].role == unseen {
+		t.followUnknown(req, response, now)
 	}
-	tx := t.transactions[q.Session]
-	switch u := t.watch.shapes[q.Shape]; {
-	case q.IsWork:
+	tx := t.transactions[req.Session]
+	switch u := t.watch.shapes[req.Shape]; {
+	case req.IsWork:
 		t.busy--
 		t.Acts(now)
-		tx.lastOperation = q.Name.String()
-	case response.HasFailed, !q.IsBackground:
-	case q.event == t.Events && (response.Rows == 0 || u.isRelay() && !u.showsWork(response)):
-		current := t.roundOf(q.Shape)
+		tx.lastOperation = req.Name.String()
+	case response.HasFailed, !req.IsBackground:
+	case req.event == t.Events && (response.Rows == 0 || u.isRelay() && !u.showsWork(response)):
+		current := t.roundOf(req.Shape)
 		current.empty++
-		t.rounds[q.Shape] = current
+		t.rounds[req.Shape] = current
 	case u.mayFindWork() && u.showsWork(response) && t.Work != nil:
 		tx.hasClaim, hasFoundWork = true, true
-		if t.Work.Counts[q.PollName()] == 0 {
-			t.Work.Add(op.Operation{Kind: op.Poll, Server: q.Server, Name: q.PollName(), Text: q.Text, Shape: q.Shape})
+		if t.Work.Counts[req.PollName()] == 0 {
+			t.Work.Add(op.Operation{Kind: op.Poll, Server: req.Server, Name: req.PollName(), Text: req.Text, Shape: req.Shape})
 		}
 	}
-	if t.transactions[q.Session] = tx; !response.IsInTx {
-		delete(t.transactions, q.Session)
+	if t.transactions[req.Session] = tx; !response.IsInTx {
+		delete(t.transactions, req.Session)
 	}
 	return hasFoundWork
 }
 
-func (t *Tracker) followUnknown(q Request, response op.Response, now time.Time) {
-	last := t.unknown[q.Shape]
-	hasNoEffect := !response.HasFailed && (response.Rows == 0 || q.Kind != op.Write && !q.Autocommits)
-	isFutile := hasNoEffect && !last.at.IsZero() && response == last.response && (last.isFutile || now.Sub(last.at) > ShortPeriod)
-	if t.unknown[q.Shape] = (repetition{response, now, isFutile}); last.isFutile && !isFutile { // it has found work
+func (t *Tracker) followUnknown(req Request, response op.Response, now time.Time) {
+	last := t.unknown[req.Shape]
+	hasNoEffect := !response.HasFailed && (response.Rows == 0 || req.Kind != op.Write && !req.Autocommits)
+	isIdleLoop := hasNoEffect && !last.at.IsZero() && response == last.response && (last.isIdleLoop || now.Sub(last.at) > ShortPeriod)
+	if t.unknown[req.Shape] = (repetition{response, now, isIdleLoop}); last.isIdleLoop && !isIdleLoop { // it has found work
 		t.Acts(now)
 	}
 }
 
 // MissesResponse records that the process may wait for an answer for the given time, with its message in its hands.
-func (t *Tracker) MissesResponse(lateness time.Duration, now time.Time) {
-	t.watch.ResponseDelay, t.expired = lateness, now.Add(lateness)
+func (t *Tracker) MissesResponse(delay time.Duration, now time.Time) {
+	t.watch.ResponseDelay, t.lastExpiry = delay, now.Add(delay)
 }
 
 // IsBusy reports whether a step is under way.
@@ -212,7 +212,7 @@ func (t *Tracker) AwaitedPoll(isBlocked bool, now time.Time) string {
 	for _, shape := range w.polls() {
 		_, hasPolled := t.rounds[shape]
 		switch {
-		case t.isThrough(shape):
+		case t.hasShownNoWork(shape):
 		case isFollower && !hasPolled && now.Sub(t.Last) > w.Patience(): // only the leader makes this poll
 		default:
 			return "repeat its poll " + w.shapes[shape].name.String()
@@ -231,12 +231,12 @@ func (t *Tracker) AwaitedPoll(isBlocked bool, now time.Time) string {
 //
 // A poll may have taken its time or its snapshot before that step, and so miss a row. The row then shows
 // in the result. But if no result is known, or a fault waits for the relay, the first poll does not count.
-func (t *Tracker) isThrough(shape string) bool {
-	r, spare := t.roundOf(shape), 0
+func (t *Tracker) hasShownNoWork(shape string) bool {
+	r, uncounted := t.roundOf(shape), 0
 	if isAwaited := t.watch.Mode == FaultFree || t.watch.Faults.Awaits(t.Work); isAwaited && !t.Work.HasPolled() {
-		spare = 1
+		uncounted = 1
 	}
-	return r.empty > spare || r.count > spare+1
+	return r.empty > uncounted || r.count > uncounted+1
 }
 
 // Quiet returns how long a program must have been silent to be at rest.
@@ -264,7 +264,7 @@ func (t *Tracker) BecomesIdle(event int, quiet time.Duration, now time.Time) boo
 		return false
 	}
 	if l := t.watch.Learner; l != nil {
-		l.seesIdle(t)
+		l.recordIdle(t)
 	}
 	return true
 }
@@ -274,8 +274,8 @@ func (t *Tracker) BecomesIdle(event int, quiet time.Duration, now time.Time) boo
 func (t *Tracker) Hurry(now time.Time) (expire, shift bool) {
 	const silence, repeats = time.Second, 4
 	w, f := t.watch, t.watch.Faults
-	if f.IsReached() && now.Sub(t.Last) > silence && now.Sub(t.expired) > silence {
-		expire, t.expired = true, now
+	if f.IsReached() && now.Sub(t.Last) > silence && now.Sub(t.lastExpiry) > silence {
+		expire, t.lastExpiry = true, now
 	}
 	// It may be trying again until the lease or the lock of an earlier delivery has ended.
 	if f.IsInjected() && w.shifted != t.Work && t.Work.Counts.Max() >= f.Failures()+repeats && now.Sub(w.Progress) > 2*silence {

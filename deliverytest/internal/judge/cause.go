@@ -19,9 +19,9 @@ import (
 // A symptom is a harm with the runs that show it. family names the checks that count as related.
 type symptom struct {
 	wrongResult
-	family string
-	runs   []*failure
-	kinds  []*fault.Kind
+	faultGroup string
+	failures   []*failure
+	kinds      []*fault.Kind
 }
 
 // A cause is a group of symptoms.
@@ -31,7 +31,7 @@ type cause []*symptom
 func (j *Judge) kindOf(f *failure, name string) *fault.Kind {
 	for _, kind := range f.RepeatedKinds() {
 		if slices.ContainsFunc(j.failed, func(other *failure) bool {
-			return other.Kind == kind && slices.ContainsFunc(other.wrongResults, func(h wrongResult) bool { return h.name == name })
+			return other.Kind == kind && slices.ContainsFunc(other.wrongResults, func(w wrongResult) bool { return w.name == name })
 		}) {
 			return kind
 		}
@@ -40,21 +40,21 @@ func (j *Judge) kindOf(f *failure, name string) *fault.Kind {
 }
 
 // familyOf returns the same name for the checks under which one bug does the same harm.
-func (j *Judge) familyOf(f *failure, h wrongResult) string {
-	isShownBy := func(is func(*fault.Kind) bool, h wrongResult) bool {
+func (j *Judge) faultGroupOf(f *failure, w wrongResult) string {
+	isShownBy := func(is func(*fault.Kind) bool, w wrongResult) bool {
 		return slices.ContainsFunc(j.failed, func(f *failure) bool {
-			return is(f.Kind) && slices.ContainsFunc(f.wrongResults, func(other wrongResult) bool { return other.name == h.name })
+			return is(f.Kind) && slices.ContainsFunc(f.wrongResults, func(other wrongResult) bool { return other.name == w.name })
 		})
 	}
 	// The loser of a race does its work again, and so shows what a redelivery does. Any other harm of a race is a bug of its own.
-	kind := j.kindOf(f, h.name)
+	kind := j.kindOf(f, w.name)
 	isRedelivery := kind.IsIn(fault.Redelivery)
-	hasOwnHarm := slices.ContainsFunc(f.wrongResults, func(h wrongResult) bool { return !isShownBy(isAnyFault, h) })
-	isOfAgain := h.Kind == state.Extra || h.Kind == state.Duplicate || isShownBy(isPlainDuplicate, h) || isRedelivery && !hasOwnHarm
+	hasOwnWrongResult := slices.ContainsFunc(f.wrongResults, func(w wrongResult) bool { return !isShownBy(isAnyFault, w) })
+	comesFromRepeatedWork := w.Kind == state.Extra || w.Kind == state.Duplicate || isShownBy(isPlainDuplicate, w) || isRedelivery && !hasOwnWrongResult
 	switch {
-	case h.isLastUse, h.name == earlyAck:
+	case w.isLastUse, w.name == earlyAck:
 		return ""
-	case kind.RacesHandlers && isOfAgain, !kind.RacesHandlers && isRedelivery:
+	case kind.RacesHandlers && comesFromRepeatedWork, !kind.RacesHandlers && isRedelivery:
 		return fault.Redelivery.String()
 	}
 	return kind.Name
@@ -65,14 +65,14 @@ func isAnyFault(k *fault.Kind) bool { return k.IsIn(fault.AnyFault) }
 func isPlainDuplicate(k *fault.Kind) bool { return k.IsPlainDuplicate }
 
 // A nature tells apart the symptoms of different bugs.
-type nature struct{ isCopy, isLastUse, isDoubt, isOfAgain bool }
+type traits struct{ isDuplicate, isLastUse, isInconclusive, isShownByPlainDuplicate bool }
 
-func (s *symptom) nature() nature {
-	return nature{s.Kind == state.Duplicate, s.isLastUse, s.isDoubt(), slices.ContainsFunc(s.kinds, isPlainDuplicate)}
+func (s *symptom) traits() traits {
+	return traits{s.Kind == state.Duplicate, s.isLastUse, s.isInconclusive(), slices.ContainsFunc(s.kinds, isPlainDuplicate)}
 }
 
 // class returns the narrowest names for the checks that show s.
-func (s *symptom) class() string {
+func (s *symptom) faultNames() string {
 	faults := 0
 	for _, kind := range s.kinds {
 		if isAnyFault(kind) {
@@ -101,27 +101,27 @@ func (s *symptom) class() string {
 // shareCause reports whether one bug explains both symptoms.
 func (j *Judge) shareCause(a, b *symptom) bool {
 	isSwallowed := func(s *symptom) bool {
-		return !slices.ContainsFunc(s.runs, func(f *failure) bool { return !f.IsSwallowed })
+		return !slices.ContainsFunc(s.failures, func(f *failure) bool { return !f.IsSwallowed })
 	}
 	// Whether half a request shows as an extra row or as a missing one depends on its step.
-	isHalf := func(s *symptom) bool {
-		return slices.ContainsFunc(s.runs, func(f *failure) bool { return len(f.Want) > 1 && j.Method == plan.Requests })
+	isPartialRequest := func(s *symptom) bool {
+		return slices.ContainsFunc(s.failures, func(f *failure) bool { return len(f.Want) > 1 && j.Method == plan.Requests })
 	}
-	inBoth := slices.ContainsFunc(a.runs, func(f *failure) bool { return slices.Contains(b.runs, f) })
-	return a.nature() == b.nature() && (inBoth || a.family == b.family && (isSwallowed(a) && isSwallowed(b) || isHalf(a) && isHalf(b)))
+	inBoth := slices.ContainsFunc(a.failures, func(f *failure) bool { return slices.Contains(b.failures, f) })
+	return a.traits() == b.traits() && (inBoth || a.faultGroup == b.faultGroup && (isSwallowed(a) && isSwallowed(b) || isPartialRequest(a) && isPartialRequest(b)))
 }
 
 // Causes returns a report for each cause of the failures so far.
 func (j *Judge) Causes() (reports []string) {
 	var symptoms []*symptom
 	for _, f := range j.failed {
-		for _, h := range f.wrongResults {
-			family := j.familyOf(f, h)
-			i := slices.IndexFunc(symptoms, func(s *symptom) bool { return s.name == h.name && s.family == family })
+		for _, w := range f.wrongResults {
+			faultGroup := j.faultGroupOf(f, w)
+			i := slices.IndexFunc(symptoms, func(s *symptom) bool { return s.name == w.name && s.faultGroup == faultGroup })
 			if i < 0 {
-				i, symptoms = len(symptoms), append(symptoms, &symptom{wrongResult: h, family: family})
+				i, symptoms = len(symptoms), append(symptoms, &symptom{wrongResult: w, faultGroup: faultGroup})
 			}
-			symptoms[i].runs, symptoms[i].kinds = addNew(symptoms[i].runs, f), addNew(symptoms[i].kinds, j.kindOf(f, h.name))
+			symptoms[i].failures, symptoms[i].kinds = addNew(symptoms[i].failures, f), addNew(symptoms[i].kinds, j.kindOf(f, w.name))
 		}
 	}
 	for len(symptoms) > 0 {
@@ -144,13 +144,13 @@ func (j *Judge) Causes() (reports []string) {
 func (j *Judge) report(c cause) string {
 	var shown *failure
 	var wrongResults []wrongResult
-	runs := 0
+	scenarioCount := 0
 	for _, f := range j.failed {
-		own := slices.DeleteFunc(slices.Clone(f.wrongResults), func(h wrongResult) bool {
-			return !slices.ContainsFunc(c, func(s *symptom) bool { return s.name == h.name && slices.Contains(s.runs, f) })
+		own := slices.DeleteFunc(slices.Clone(f.wrongResults), func(w wrongResult) bool {
+			return !slices.ContainsFunc(c, func(s *symptom) bool { return s.name == w.name && slices.Contains(s.failures, f) })
 		})
-		isRepetition := !slices.ContainsFunc(own, func(h wrongResult) bool { return j.kindOf(f, h.name) == f.Kind })
-		if runs += min(1, len(own)); len(own) > len(wrongResults) && (!isRepetition || shown == nil) {
+		isRepetition := !slices.ContainsFunc(own, func(w wrongResult) bool { return j.kindOf(f, w.name) == f.Kind })
+		if scenarioCount += min(1, len(own)); len(own) > len(wrongResults) && (!isRepetition || shown == nil) {
 			shown, wrongResults = f, own
 		}
 	}
@@ -162,8 +162,8 @@ func (j *Judge) report(c cause) string {
 		lines = append(lines, "The relay has left a row unfinished. If a slower loop frees it, raise Timeout.")
 	}
 	lines = append(lines, "What happened (each letter is a process):", strings.TrimSuffix(shown.Trace.Located(j.Locate), "\n"))
-	if runs > 1 {
-		lines = append(lines, fmt.Sprintf("This cause fails %d scenarios.", runs))
+	if scenarioCount > 1 {
+		lines = append(lines, fmt.Sprintf("This cause fails %d scenarios.", scenarioCount))
 	}
 	lines = append(lines, fmt.Sprintf("To repeat this scenario: go test -run '%s'", shown.pattern))
 	return strings.Join(append(lines, c.advice()...), "\n")
@@ -171,7 +171,7 @@ func (j *Judge) report(c cause) string {
 
 // advice says how a test can tolerate c.
 func (c cause) advice() (lines []string) {
-	var classes, ignorable []string
+	var clauses, ignorable []string
 	wrongResults, hasExtra := map[string][]string{}, false
 	for _, s := range c {
 		switch name := fmt.Sprintf("%q", s.Pattern()); {
@@ -180,13 +180,13 @@ func (c cause) advice() (lines []string) {
 		case s.isLastUse, s.IsHeader(), state.IsAttempts(s.Source, s.Field):
 			ignorable = addNew(ignorable, name)
 		}
-		classes, wrongResults[s.class()] = addNew(classes, s.class()), append(wrongResults[s.class()], s.name)
-		hasExtra = hasExtra || s.Kind == state.Extra && len(s.runs[0].Faults) > 0 && !slices.Concat(s.runs[0].Want...).Writes(s.Source, "")
+		clauses, wrongResults[s.faultNames()] = addNew(clauses, s.faultNames()), append(wrongResults[s.faultNames()], s.name)
+		hasExtra = hasExtra || s.Kind == state.Extra && len(s.failures[0].Faults) > 0 && !slices.Concat(s.failures[0].Want...).Writes(s.Source, "")
 	}
-	for i, class := range classes {
-		classes[i] += ": " + strings.Join(wrongResults[class], ", ")
+	for i, faultList := range clauses {
+		clauses[i] += ": " + strings.Join(wrongResults[faultList], ", ")
 	}
-	switch what := strings.Join(classes, "; "); {
+	switch what := strings.Join(clauses, "; "); {
 	case what == "":
 		return nil
 	case c[0].isLastUse:

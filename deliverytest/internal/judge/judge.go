@@ -26,11 +26,11 @@ type Judge struct {
 	Locate func(text string) string
 
 	// needed holds the acceptances that a trial has used, and excused what [Allowance] has let pass.
-	needed, tolerated []string
+	used, tolerated []string
 	// faultless holds the names of the trials that have lacked their step.
-	faultless []string
-	failed    []*failure
-	hidden    []hiddenResult
+	withoutFault []string
+	failed       []*failure
+	hidden       []hiddenResult
 }
 
 // A hiddenResult is one that a check has shown in a run which an acceptance names as a whole.
@@ -59,12 +59,12 @@ type Verdict struct {
 }
 
 // Decide returns the verdict on a trial. pattern is the value of -run that repeats it.
-func (j *Judge) Decide(t *plan.Scenario, o *Outcome, pattern string) (v Verdict) {
+func (j *Judge) Decide(s *plan.Scenario, o *Outcome, pattern string) (v Verdict) {
 	if o.Err != nil && o.problem() == Misuse {
-		return Verdict{IsMisuse: true, Failure: fmt.Sprintf("cannot tell what happens if %s: %v.\nWhat happened:\n%s", t.When, o.Err, o.Trace.Located(j.Locate))}
+		return Verdict{IsMisuse: true, Failure: fmt.Sprintf("cannot tell what happens if %s: %v.\nWhat happened:\n%s", s.When, o.Err, o.Trace.Located(j.Locate))}
 	}
 	if j.tolerated = addNew(j.tolerated, o.Tolerated...); o.LacksOperation {
-		j.faultless = append(j.faultless, t.Name())
+		j.withoutFault = append(j.withoutFault, s.Name())
 	}
 	use := func(covers func(what string) bool) (Acceptance, bool) {
 		i := slices.IndexFunc(j.Accepted, func(a Acceptance) bool { return covers(a.What) })
@@ -72,39 +72,39 @@ func (j *Judge) Decide(t *plan.Scenario, o *Outcome, pattern string) (v Verdict)
 			return Acceptance{}, false
 		}
 		a := j.Accepted[i]
-		j.needed, v.Accepted = addNew(j.needed, a.What), addNew(v.Accepted, fmt.Sprintf("accepted %s: %s", a.What, a.Reason))
+		j.used, v.Accepted = addNew(j.used, a.What), addNew(v.Accepted, fmt.Sprintf("accepted %s: %s", a.What, a.Reason))
 		return a, true
 	}
-	left := slices.DeleteFunc(j.wrongResultsOf(t, o), func(h wrongResult) bool {
+	unaccepted := slices.DeleteFunc(j.wrongResultsOf(s, o), func(w wrongResult) bool {
 		_, ok := use(func(what string) bool {
-			return covers(what, t.Kind, h) || slices.ContainsFunc(t.RepeatedKinds(), func(kind *fault.Kind) bool {
-				return covers(what, kind, h) || slices.Contains(j.hidden, hiddenResult{what, kind, h.name})
+			return covers(what, s.Kind, w) || slices.ContainsFunc(s.RepeatedKinds(), func(kind *fault.Kind) bool {
+				return covers(what, kind, w) || slices.Contains(j.hidden, hiddenResult{what, kind, w.name})
 			})
 		})
 		return ok
 	})
-	if len(left) == 0 {
+	if len(unaccepted) == 0 {
 		return v
 	}
-	if a, ok := use(func(what string) bool { return coversRun(what, t, o) }); ok {
-		for _, h := range left {
-			j.hidden = addNew(j.hidden, hiddenResult{a.What, t.Kind, h.name})
+	if a, ok := use(func(what string) bool { return coversScenario(what, s, o) }); ok {
+		for _, w := range unaccepted {
+			j.hidden = addNew(j.hidden, hiddenResult{a.What, s.Kind, w.name})
 		}
 		return v
 	}
-	j.failed = append(j.failed, &failure{t, o, left, pattern})
-	v.Failure = describe(t, left, 3)
+	j.failed = append(j.failed, &failure{s, o, unaccepted, pattern})
+	v.Failure = describe(s, unaccepted, 3)
 	return v
 }
 
 // describe returns a sentence about the harms of a trial, with a line for each up to a limit.
-func describe(t *plan.Scenario, wrongResults []wrongResult, limit int) string {
-	text := "if " + t.When + ", " + wrongResults[0].text
-	if wrongResults[0].isDoubt() {
-		text = "cannot tell what happens if " + t.When + ": " + wrongResults[0].text
+func describe(s *plan.Scenario, wrongResults []wrongResult, limit int) string {
+	text := "if " + s.When + ", " + wrongResults[0].text
+	if wrongResults[0].isInconclusive() {
+		text = "cannot tell what happens if " + s.When + ": " + wrongResults[0].text
 	}
-	for _, h := range wrongResults[1:min(limit, len(wrongResults))] {
-		text += "\nand " + h.text
+	for _, w := range wrongResults[1:min(limit, len(wrongResults))] {
+		text += "\nand " + w.text
 	}
 	if len(wrongResults) > limit {
 		text += fmt.Sprintf("\nand %d more", len(wrongResults)-limit)
@@ -117,8 +117,8 @@ func (j *Judge) Notes() (notes []string) {
 	if len(j.tolerated) > 0 {
 		notes = append(notes, "tolerated "+strings.Join(j.tolerated, "; "))
 	}
-	if len(j.faultless) > 0 {
-		notes = append(notes, "in these scenarios the service does not make the operation at which the fault was to be injected, so they ran without it: "+strings.Join(j.faultless, "; "))
+	if len(j.withoutFault) > 0 {
+		notes = append(notes, "in these scenarios the service does not make the operation at which the fault was to be injected, so they ran without it: "+strings.Join(j.withoutFault, "; "))
 	}
 	return notes
 }
@@ -126,7 +126,7 @@ func (j *Judge) Notes() (notes []string) {
 // Unneeded returns an error for each acceptance that no trial has used.
 func (j *Judge) Unneeded() (errs []error) {
 	for _, a := range j.Accepted {
-		if !slices.Contains(j.needed, a.What) {
+		if !slices.Contains(j.used, a.What) {
 			errs = append(errs, fmt.Errorf("no scenario of %s needs Accept(%q) at %s; remove it", j.Method, a.What, a.At))
 		}
 	}

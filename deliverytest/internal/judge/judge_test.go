@@ -15,17 +15,17 @@ import (
 )
 
 // A run is a trial with its outcome.
-type run struct {
+type execution struct {
 	*plan.Scenario
 	*Outcome
 }
 
 // at returns a run that has the named differences. One that ends with a sign is a number that is too high or too low.
-func at(check string, kind *fault.Kind, step string, differences ...string) run {
-	named := fault.Table[slices.IndexFunc(fault.Table, func(k *fault.Kind) bool { return k.Name == check })]
-	r := run{&plan.Scenario{Kind: named, When: "WHEN"}, new(Outcome)}
+func executionOf(kindName string, kind *fault.Kind, operation string, differences ...string) execution {
+	named := fault.Table[slices.IndexFunc(fault.Table, func(k *fault.Kind) bool { return k.Name == kindName })]
+	r := execution{&plan.Scenario{Kind: named, When: "WHEN"}, new(Outcome)}
 	if kind != nil {
-		r.Faults = []fault.Fault{{Kind: kind, Operation: optest.ID(step)}}
+		r.Faults = []fault.Fault{{Kind: kind, Operation: optest.ID(operation)}}
 	}
 	for _, name := range differences {
 		d := state.Difference{Name: name, Text: name}
@@ -44,19 +44,21 @@ func at(check string, kind *fault.Kind, step string, differences ...string) run 
 	return r
 }
 
-func duplicate(differences ...string) run { return at("duplicate", nil, "", differences...) }
-func crash(step string, differences ...string) run {
-	return at("crash", fault.Crash, step, differences...)
+func duplicate(differences ...string) execution {
+	return executionOf("duplicate", nil, "", differences...)
 }
-func fails(step string, differences ...string) run {
-	return at("failure", fault.Failure, step, differences...)
+func crash(operation string, differences ...string) execution {
+	return executionOf("crash", fault.Crash, operation, differences...)
 }
-func race(step string, differences ...string) run {
-	return at("race", fault.Pause, step, differences...)
+func fails(operation string, differences ...string) execution {
+	return executionOf("failure", fault.Failure, operation, differences...)
+}
+func race(operation string, differences ...string) execution {
+	return executionOf("race", fault.Pause, operation, differences...)
 }
 
-func (r run) with(kind ProblemKind) run { r.Err = &Problem{kind, "PROBLEM"}; return r }
-func (r run) swallowed() run            { r.IsSwallowed = true; return r }
+func (r execution) with(kind ProblemKind) execution { r.Err = &Problem{kind, "PROBLEM"}; return r }
+func (r execution) swallowed() execution            { r.IsSwallowed = true; return r }
 
 func accepting(names ...string) *Judge {
 	j := &Judge{Method: plan.Messages}
@@ -67,8 +69,8 @@ func accepting(names ...string) *Judge {
 }
 
 // decide returns the number of runs that fail.
-func decide(j *Judge, runs []run) (failures int) {
-	for _, r := range runs {
+func decide(j *Judge, executions []execution) (failures int) {
+	for _, r := range executions {
 		if j.Decide(r.Scenario, r.Outcome, "PATTERN").Failure != "" {
 			failures++
 		}
@@ -79,35 +81,35 @@ func decide(j *Judge, runs []run) (failures int) {
 // Users store these names. The runs must also pass with what is suggested.
 func TestCauses(t *testing.T) {
 	suggestion := regexp.MustCompile(`\.Accept\("(.*?)", "REASON"\)`)
-	half := func(r run) run { r.Want = make([]state.Snapshot, 2); return r }
+	partial := func(r execution) execution { r.Want = make([]state.Snapshot, 2); return r }
 	for _, test := range []struct {
-		runs      []run
-		acksEarly bool
+		executions []execution
+		acksEarly  bool
 		// want has a line for each cause.
 		want []string
 	}{
-		{runs: []run{duplicate("a.n+", "extra b")}, want: []string{"duplicate: a.n too high, extra b"}},
-		{runs: []run{duplicate("extra b"), crash("COMMIT", "extra b"), race("COMMIT", "extra b")}, want: []string{"redelivery, race: extra b"}},
-		{runs: []run{duplicate("extra b"), crash("COMMIT", "extra b", "a.n-")}, want: []string{"redelivery: extra b", "crash: a.n too low"}},
-		{runs: []run{crash("COMMIT", "copies of t"), at("duplicate race", fault.Pause, "COMMIT", "copies of t")}, want: []string{"crash, duplicate race: copies of t"}},
-		{runs: []run{crash("BEGIN", "missing a", "missing b"), fails("COMMIT", "missing b")}, want: []string{"crash: missing a; fault: missing b"}},
-		{runs: []run{crash("BEGIN", "missing a"), crash("COMMIT", "missing b")}, want: []string{"crash: missing a", "crash: missing b"}},
-		{runs: []run{half(crash("BEGIN", "extra a")), half(crash("COMMIT", "missing b"))}, want: []string{"crash: extra a, missing b"}},
-		{runs: []run{fails("BEGIN", "missing a").swallowed(), fails("COMMIT", "missing b").swallowed()}, want: []string{"failure: missing a, missing b"}},
-		{runs: []run{crash("COMMIT", "a.n-"), race("COMMIT", "a.n-")}, want: []string{"crash: a.n too low", "race: a.n too low"}},
-		{runs: []run{at("duplicate race", fault.Pause, "COMMIT", "a.n+", "extra b"), fails("COMMIT", "a.n+")}, want: []string{"duplicate race: a.n too high, extra b", "failure: a.n too high"}},
-		{runs: []run{at("duplicate race", fault.Pause, "COMMIT", "a.n+"), fails("COMMIT", "a.n+")}, want: []string{"duplicate race, failure: a.n too high"}},
-		{runs: []run{crash("publish t", "missing t"), at("no queue", fault.NoQueue, "publish t", "missing t")}, want: []string{"crash: missing t", "no queue: missing t"}},
-		{runs: []run{duplicate(), at("order", nil, "")}, acksEarly: true, want: []string{"early acknowledgement"}},
+		{executions: []execution{duplicate("a.n+", "extra b")}, want: []string{"duplicate: a.n too high, extra b"}},
+		{executions: []execution{duplicate("extra b"), crash("COMMIT", "extra b"), race("COMMIT", "extra b")}, want: []string{"redelivery, race: extra b"}},
+		{executions: []execution{duplicate("extra b"), crash("COMMIT", "extra b", "a.n-")}, want: []string{"redelivery: extra b", "crash: a.n too low"}},
+		{executions: []execution{crash("COMMIT", "copies of t"), executionOf("duplicate race", fault.Pause, "COMMIT", "copies of t")}, want: []string{"crash, duplicate race: copies of t"}},
+		{executions: []execution{crash("BEGIN", "missing a", "missing b"), fails("COMMIT", "missing b")}, want: []string{"crash: missing a; fault: missing b"}},
+		{executions: []execution{crash("BEGIN", "missing a"), crash("COMMIT", "missing b")}, want: []string{"crash: missing a", "crash: missing b"}},
+		{executions: []execution{partial(crash("BEGIN", "extra a")), partial(crash("COMMIT", "missing b"))}, want: []string{"crash: extra a, missing b"}},
+		{executions: []execution{fails("BEGIN", "missing a").swallowed(), fails("COMMIT", "missing b").swallowed()}, want: []string{"failure: missing a, missing b"}},
+		{executions: []execution{crash("COMMIT", "a.n-"), race("COMMIT", "a.n-")}, want: []string{"crash: a.n too low", "race: a.n too low"}},
+		{executions: []execution{executionOf("duplicate race", fault.Pause, "COMMIT", "a.n+", "extra b"), fails("COMMIT", "a.n+")}, want: []string{"duplicate race: a.n too high, extra b", "failure: a.n too high"}},
+		{executions: []execution{executionOf("duplicate race", fault.Pause, "COMMIT", "a.n+"), fails("COMMIT", "a.n+")}, want: []string{"duplicate race, failure: a.n too high"}},
+		{executions: []execution{crash("publish t", "missing t"), executionOf("no queue", fault.NoQueue, "publish t", "missing t")}, want: []string{"crash: missing t", "no queue: missing t"}},
+		{executions: []execution{duplicate(), executionOf("order", nil, "")}, acksEarly: true, want: []string{"early acknowledgement"}},
 
-		{runs: []run{duplicate().with(Unacknowledged)}, want: []string{"duplicate: no acknowledgement"}},
-		{runs: []run{duplicate().with(Undeliverable)}, want: []string{"duplicate: dead letter"}},
-		{runs: []run{duplicate().with(Panicked)}, want: []string{"duplicate: panic"}},
-		{runs: []run{duplicate().with(Exited)}, want: []string{"duplicate: exit"}},
-		{runs: []run{crash("COMMIT").with(Unreached)}, want: []string{"crash: unreached step"}},
+		{executions: []execution{duplicate().with(Unacknowledged)}, want: []string{"duplicate: no acknowledgement"}},
+		{executions: []execution{duplicate().with(Undeliverable)}, want: []string{"duplicate: dead letter"}},
+		{executions: []execution{duplicate().with(Panicked)}, want: []string{"duplicate: panic"}},
+		{executions: []execution{duplicate().with(Exited)}, want: []string{"duplicate: exit"}},
+		{executions: []execution{crash("COMMIT").with(Unreached)}, want: []string{"crash: unreached step"}},
 	} {
 		j := &Judge{Method: plan.Requests, AcksEarly: test.acksEarly}
-		decide(j, test.runs)
+		decide(j, test.executions)
 		var got []string
 		for _, m := range suggestion.FindAllStringSubmatch(strings.Join(j.Causes(), "\n"), -1) {
 			got = append(got, m[1])
@@ -116,21 +118,21 @@ func TestCauses(t *testing.T) {
 			t.Errorf("got %q, want %q", got, test.want)
 		}
 		j = accepting(got...)
-		if j.AcksEarly = test.acksEarly; decide(j, test.runs) > 0 || j.Unneeded() != nil {
+		if j.AcksEarly = test.acksEarly; decide(j, test.executions) > 0 || j.Unneeded() != nil {
 			t.Errorf("with %q accepted, got %q and %v", got, j.Causes(), j.Unneeded())
 		}
 	}
 }
 
 func TestAdvice(t *testing.T) {
-	changed := func(source, field, is, should string) run {
+	changed := func(source, field, got, want string) execution {
 		r := crash("COMMIT")
-		r.Differences = []state.Difference{{Source: source, Field: field, Got: is, Want: should, Name: source + "." + field}}
+		r.Differences = []state.Difference{{Source: source, Field: field, Got: got, Want: want, Name: source + "." + field}}
 		return r
 	}
 	for _, test := range []struct {
-		run  run
-		want string
+		execution execution
+		want      string
 	}{
 		{crash("COMMIT").with(TimedOut), "-run 'PATTERN'"},
 		{changed("tokens", "last_seen_at", `"<now>"`, "null"), `'PATTERN'` + "\n" + `If that only records a time of last use, add to Ignore: "tokens.last_seen_at"`},
@@ -140,7 +142,7 @@ func TestAdvice(t *testing.T) {
 		{changed("inbox", "attempts", "2", "1"), `add to Ignore instead: "inbox.attempts"`},
 	} {
 		j := new(Judge)
-		if decide(j, []run{test.run}); !strings.HasSuffix(j.Causes()[0], test.want) {
+		if decide(j, []execution{test.execution}); !strings.HasSuffix(j.Causes()[0], test.want) {
 			t.Errorf("got\n%s\nwant the end %s", j.Causes()[0], test.want)
 		}
 	}
@@ -148,19 +150,19 @@ func TestAdvice(t *testing.T) {
 
 func TestAcceptances(t *testing.T) {
 	for _, test := range []struct {
-		accepted string
-		run      run
-		passes   bool
+		accepted  string
+		execution execution
+		passes    bool
 	}{
 		{"fault: missing a", crash("COMMIT", "missing a"), true},
-		{"fault: missing a", at("outage", fault.Outage, "COMMIT", "missing a"), true},
-		{"fault: missing a", at("no queue", fault.NoQueue, "publish t", "missing a"), false},
+		{"fault: missing a", executionOf("outage", fault.Outage, "COMMIT", "missing a"), true},
+		{"fault: missing a", executionOf("no queue", fault.NoQueue, "publish t", "missing a"), false},
 		{"fault: missing a", crash("COMMIT", "missing a", "missing b"), false},
 		{"crash at BEGIN", crash("COMMIT", "missing a"), false},
 		{"crash at COMMIT", fails("COMMIT", "missing a"), false},
 		{"duplicate", duplicate("a.n"), false},
 		{"ignored errors", fails("COMMIT", "missing a"), false},
-		{"race", at("duplicate race", fault.Pause, "COMMIT", "a.n"), false},
+		{"race", executionOf("duplicate race", fault.Pause, "COMMIT", "a.n"), false},
 		{"crash at COMMIT", crash("COMMIT").with(Misuse), false},
 		{"redelivery: a.n too high", crash("COMMIT", "a.n-"), false},
 		{"crash, duplicate race: copies of t", duplicate("copies of t"), false},
@@ -172,13 +174,13 @@ func TestAcceptances(t *testing.T) {
 		{"crash at COMMIT", crash("COMMIT", "missing a", "missing b"), true},
 		{"fault at COMMIT", fails("COMMIT", "missing a"), true},
 		{"fault at COMMIT", race("COMMIT", "missing a"), false},
-		{"race within UPDATE a", at("race", fault.Hold, "UPDATE a", "a.n", "b.n"), true},
+		{"race within UPDATE a", executionOf("race", fault.Hold, "UPDATE a", "a.n", "b.n"), true},
 		{"race", race("COMMIT", "a.n"), true},
 		{"ignored errors", fails("COMMIT", "missing a").swallowed(), true},
 		{"crash: timeout", crash("COMMIT").with(TimedOut), true},
 	} {
-		if v := accepting(test.accepted).Decide(test.run.Scenario, test.run.Outcome, ""); (v.Failure == "") != test.passes {
-			t.Errorf("%s with %q accepted: got %+v", test.run.Label(), test.accepted, v)
+		if v := accepting(test.accepted).Decide(test.execution.Scenario, test.execution.Outcome, ""); (v.Failure == "") != test.passes {
+			t.Errorf("%s with %q accepted: got %+v", test.execution.Label(), test.accepted, v)
 		}
 	}
 }
@@ -203,7 +205,7 @@ func TestReport(t *testing.T) {
 	j, r := &Judge{Method: plan.Requests, Locate: func(string) string { return "a.go:7" }}, crash("COMMIT", "extra a", "missing b")
 	r.Want, r.IsStranded, r.Tolerated = make([]state.Snapshot, 2), true, []string{"copies of t"}
 	r.Trace.Operation("A", "COMMIT", "CRASHES")
-	decide(j, []run{crash("BEGIN", "extra a"), r})
+	decide(j, []execution{crash("BEGIN", "extra a"), r})
 	const want = `if WHEN, extra a
 and missing b
 The request is not atomic: it has only some of its effects.

@@ -75,21 +75,21 @@ type Tolerance struct {
 }
 
 // hasFailed reports whether a step may have failed. That is so in a race too, since one of a program that is paused may time out.
-func (a *Tolerance) hasFailed() bool {
-	return a.Faults.IsInjected() || a.Faults.IsReached() && a.Relay.IsConcurrent
+func (t *Tolerance) mayHaveFailed() bool {
+	return t.Faults.IsInjected() || t.Faults.IsReached() && t.Relay.IsConcurrent
 }
 
 // isUsual reports whether the undisturbed run writes a field, or with an empty one a source.
-func (a *Tolerance) isUsual(source, field string) bool {
-	return slices.ContainsFunc(a.FaultFree, func(r state.Snapshot) bool { return r.Writes(source, field) })
+func (t *Tolerance) isWrittenWithoutFault(source, field string) bool {
+	return slices.ContainsFunc(t.FaultFree, func(r state.Snapshot) bool { return r.Writes(source, field) })
 }
 
 // Differences returns what keeps got from being the nearest of the results in want, and what it has excused. diff compares two results.
-func (a *Tolerance) Differences(diff func(want, got state.Snapshot) []state.Difference, want []state.Snapshot, got state.Snapshot) (fewest []state.Difference, tolerated []string) {
-	got = got.Without(state.Patterns(a.Ignored))
+func (t *Tolerance) Differences(diff func(want, got state.Snapshot) []state.Difference, want []state.Snapshot, got state.Snapshot) (fewest []state.Difference, tolerated []string) {
+	got = got.Without(state.Patterns(t.Ignored))
 	var attempts []string
 	isAttempts := func(source, field string) bool {
-		if !a.hasFailed() || !state.IsAttempts(source, field) || a.isUsual(source, field) {
+		if !t.mayHaveFailed() || !state.IsAttempts(source, field) || t.isWrittenWithoutFault(source, field) {
 			return false
 		}
 		if got.Writes(source, field) {
@@ -97,19 +97,19 @@ func (a *Tolerance) Differences(diff func(want, got state.Snapshot) []state.Diff
 		}
 		return true
 	}
-	for i, right := range want {
-		var own []string
-		wrongResults := slices.DeleteFunc(diff(right.Without(state.Patterns(a.Ignored), isAttempts), got.Without(isAttempts)), func(d state.Difference) bool {
-			why := a.whyTolerated(d)
+	for i, expected := range want {
+		var reasons []string
+		differences := slices.DeleteFunc(diff(expected.Without(state.Patterns(t.Ignored), isAttempts), got.Without(isAttempts)), func(d state.Difference) bool {
+			why := t.whyTolerated(d)
 			if why != "" {
-				own = addNew(own, d.Name+", "+why)
+				reasons = addNew(reasons, d.Name+", "+why)
 			}
 			return why != ""
 		})
 		// Of a row without its event, or an event without its row, it is the event that others notice.
-		isClearer := len(wrongResults) == len(fewest) && len(wrongResults) > 0 && !state.IsTable(wrongResults[0].Source) && state.IsTable(fewest[0].Source)
-		if i == 0 || len(wrongResults) < len(fewest) || isClearer {
-			fewest, tolerated = wrongResults, own
+		isClearer := len(differences) == len(fewest) && len(differences) > 0 && !state.IsTable(differences[0].Source) && state.IsTable(fewest[0].Source)
+		if i == 0 || len(differences) < len(fewest) || isClearer {
+			fewest, tolerated = differences, reasons
 		}
 	}
 	slices.Sort(attempts)
@@ -117,27 +117,27 @@ func (a *Tolerance) Differences(diff func(want, got state.Snapshot) []state.Diff
 }
 
 // whyTolerated returns why d is no harm, or "".
-func (a *Tolerance) whyTolerated(d state.Difference) string {
-	isRelays := func(text string) bool { return a.hasFailed() && a.Relay.Uses(d.Source, text) }
+func (t *Tolerance) whyTolerated(d state.Difference) string {
+	isUsedByRelay := func(text string) bool { return t.mayHaveFailed() && t.Relay.Uses(d.Source, text) }
 	switch column, _, _ := strings.Cut(d.Field, "."); {
-	case d.Kind == state.Duplicate && d.HasID && a.Relay.maySendTwice(&a.Faults, strings.TrimPrefix(d.Source, state.TopicPrefix)):
+	case d.Kind == state.Duplicate && d.HasID && t.Relay.maySendTwice(&t.Faults, strings.TrimPrefix(d.Source, state.TopicPrefix)):
 		return "which a relay sends with the same ID"
-	case d.Kind == state.Duplicate && d.HasNamedID && a.HasLostConfirmation:
+	case d.Kind == state.Duplicate && d.HasNamedID && t.HasLostConfirmation:
 		return "which a client sends again with the same ID"
-	case a.Faults.Last().Kind.AddsMessage && (d.Kind == state.Extra || d.Kind == state.Duplicate && !a.isUsual(d.Source, "")):
+	case t.Faults.Last().Kind.AddsMessage && (d.Kind == state.Extra || d.Kind == state.Duplicate && !t.isWrittenWithoutFault(d.Source, "")):
 		return "which a malformed message has left"
-	case d.Kind == state.Missing && a.Faults.IsInjected() && a.Faults.Last().IsInRelay && a.HasDeadLetter:
+	case d.Kind == state.Missing && t.Faults.IsInjected() && t.Faults.Last().IsInRelay && t.HasDeadLetter:
 		return "for which the relay has kept a dead letter"
-	case d.Kind == state.Missing && a.HasShiftedTimes && a.Relay.Uses(d.Source, "DELETE "):
+	case d.Kind == state.Missing && t.HasShiftedTimes && t.Relay.Uses(d.Source, "DELETE "):
 		return "which a loop has deleted when time had passed"
-	case d.Expires && a.hasFailed() && !a.isUsual(d.Source, ""): // such as a lock that was not released
+	case d.Expires && t.mayHaveFailed() && !t.isWrittenWithoutFault(d.Source, ""): // such as a lock that was not released
 		return "which only a fault leaves, and which expires"
-	case d.Kind == state.Extra && slices.Contains(a.Inboxes, d.Source):
+	case d.Kind == state.Extra && slices.Contains(t.Inboxes, d.Source):
 		return "which stops a duplicate"
-	case d.Kind == state.Changed && d.IsDelay() && isRelays(""):
+	case d.Kind == state.Changed && d.IsDelay() && isUsedByRelay(""):
 		return "which is a relay's lease or backoff"
-	case d.Kind == state.Changed && state.IsAttempts(d.Source, column) && d.Excess() >= 0 && isRelays(column),
-		d.Kind == state.Extra && state.IsAttempts(d.Source, "") && isRelays("INSERT "):
+	case d.Kind == state.Changed && state.IsAttempts(d.Source, column) && d.Excess() >= 0 && isUsedByRelay(column),
+		d.Kind == state.Extra && state.IsAttempts(d.Source, "") && isUsedByRelay("INSERT "):
 		return "which counts a relay's attempts"
 	}
 	return ""

@@ -24,11 +24,11 @@ func entry(source, field, value string) state.Entry {
 	return state.Entry{Source: source, Row: state.Row{"id": "7", field: value}}
 }
 
-func TestAllowance(t *testing.T) {
-	type R = state.Snapshot
+func TestTolerance(t *testing.T) {
+	type snapshot = state.Snapshot
 	now := time.Date(2027, 1, 5, 10, 0, 30, 5, time.UTC)
-	due := func(table string, d time.Duration) R {
-		return R{entry(table, "due", `"`+now.Add(d).Format(time.RFC3339Nano)+`"`)}
+	due := func(table string, d time.Duration) snapshot {
+		return snapshot{entry(table, "due", `"`+now.Add(d).Format(time.RFC3339Nano)+`"`)}
 	}
 	row, event := entry("orders", "n", "1"), entry("publish:t", "body", "1")
 	expiring := entry("redis:lock", state.ExpiresField, "true")
@@ -36,73 +36,73 @@ func TestAllowance(t *testing.T) {
 	after := func(kind *fault.Kind, isInRelay bool) fault.State {
 		return fault.State{Injections: []fault.Injection{{Fault: fault.Fault{Kind: kind}, Phase: fault.Active, IsInRelay: isInRelay}}}
 	}
-	steps := []op.Operation{
+	operations := []op.Operation{
 		op.Publishing(op.Message{Topic: "t"}, op.NoRisk),
 		{Kind: op.Write, Name: optest.Name("relay UPDATE outbox (2)"), Shape: "UPDATE outbox SET tries = tries +"}, {Kind: op.Poll, Name: optest.Name("DELETE inbox")},
 	}
-	concurrent := Relay{IsConcurrent: true, Operations: steps}
-	inRelay := Tolerance{Faults: after(fault.Crash, true), Relay: Relay{Operations: steps}}
+	concurrent := Relay{IsConcurrent: true, Operations: operations}
+	inRelay := Tolerance{Faults: after(fault.Crash, true), Relay: Relay{Operations: operations}}
 	inHandler := Tolerance{Faults: after(fault.Crash, false)}
 	for _, test := range []struct {
 		name string
 		Tolerance
 		// right is by default a row and its event, and got has a copy of that event.
-		right, got R
-		want       string
+		expected, got snapshot
+		want          string
 	}{
-		{name: "a copy without a fault", Tolerance: Tolerance{Relay: concurrent}, want: "copies of t"},
-		{name: "a copy after a relay's crash", Tolerance: inRelay},
-		{name: "a copy without an ID", Tolerance: inRelay, right: R{payment}, got: R{payment, payment}, want: "copies of t"},
-		{name: "a copy with the ID of its entity", Tolerance: inRelay, right: R{event, entry("publish:t", "body", "2")}, got: R{event, entry("publish:t", "body", "2"), event}, want: "copies of t"},
-		{name: "a copy after a function's crash", Tolerance: inHandler, want: "copies of t"},
-		{name: "a copy after a program's crash", Tolerance: Tolerance{Faults: after(fault.Crash, false), Relay: concurrent}},
-		{name: "a copy although the relay was at rest", Tolerance: Tolerance{Faults: after(fault.Crash, true), Relay: Relay{WasIdle: true}}, want: "copies of t"},
-		{name: "a copy from a program without a relay", Tolerance: Tolerance{Faults: after(fault.Crash, false), Relay: Relay{IsConcurrent: true}}, want: "copies of t"},
-		{name: "a copy on another topic", Tolerance: Tolerance{Faults: after(fault.Crash, true), Relay: concurrent}, right: R{entry("publish:u", "n", "1")}, got: R{entry("publish:u", "n", "1"), entry("publish:u", "n", "1")}, want: "copies of u"},
-		{name: "a copy from a rival", Tolerance: Tolerance{Faults: after(fault.Pause, true), Relay: Relay{IsConcurrent: true, HasRivalPublished: true}}, want: "copies of t"},
-		{name: "a copy after a lapsed claim", Tolerance: Tolerance{Faults: after(fault.Pause, true), Relay: Relay{IsConcurrent: true, HasRivalPublished: true, HasLostClaim: true}}},
-		{name: "a copy from the paused relay", Tolerance: Tolerance{Faults: after(fault.Pause, true), Relay: concurrent}},
+		{name: "a duplicate without a fault", Tolerance: Tolerance{Relay: concurrent}, want: "copies of t"},
+		{name: "a duplicate after a relay's crash", Tolerance: inRelay},
+		{name: "a duplicate without an ID", Tolerance: inRelay, expected: snapshot{payment}, got: snapshot{payment, payment}, want: "copies of t"},
+		{name: "a duplicate with the ID of its entity", Tolerance: inRelay, expected: snapshot{event, entry("publish:t", "body", "2")}, got: snapshot{event, entry("publish:t", "body", "2"), event}, want: "copies of t"},
+		{name: "a duplicate after a crash in an in-process test", Tolerance: inHandler, want: "copies of t"},
+		{name: "a duplicate after a crash in an end-to-end test", Tolerance: Tolerance{Faults: after(fault.Crash, false), Relay: concurrent}},
+		{name: "a duplicate although the relay was idle", Tolerance: Tolerance{Faults: after(fault.Crash, true), Relay: Relay{WasIdle: true}}, want: "copies of t"},
+		{name: "a duplicate from a program without a relay", Tolerance: Tolerance{Faults: after(fault.Crash, false), Relay: Relay{IsConcurrent: true}}, want: "copies of t"},
+		{name: "a duplicate on another topic", Tolerance: Tolerance{Faults: after(fault.Crash, true), Relay: concurrent}, expected: snapshot{entry("publish:u", "n", "1")}, got: snapshot{entry("publish:u", "n", "1"), entry("publish:u", "n", "1")}, want: "copies of u"},
+		{name: "a duplicate from a rival", Tolerance: Tolerance{Faults: after(fault.Pause, true), Relay: Relay{IsConcurrent: true, HasRivalPublished: true}}, want: "copies of t"},
+		{name: "a duplicate after a lost claim", Tolerance: Tolerance{Faults: after(fault.Pause, true), Relay: Relay{IsConcurrent: true, HasRivalPublished: true, HasLostClaim: true}}},
+		{name: "a duplicate from the paused relay", Tolerance: Tolerance{Faults: after(fault.Pause, true), Relay: concurrent}},
 
-		{name: "a copy after an unreadable message", Tolerance: Tolerance{Faults: after(fault.MalformedMessage, false)}, want: "copies of t"},
-		{name: "its own traces", Tolerance: Tolerance{Faults: after(fault.MalformedMessage, false)}, got: R{row, event, entry("publish:u", "n", "1"), entry("publish:u", "n", "1")}},
+		{name: "a duplicate after a malformed message", Tolerance: Tolerance{Faults: after(fault.MalformedMessage, false)}, want: "copies of t"},
+		{name: "what a malformed message leaves", Tolerance: Tolerance{Faults: after(fault.MalformedMessage, false)}, got: snapshot{row, event, entry("publish:u", "n", "1"), entry("publish:u", "n", "1")}},
 
-		{name: "a lost event", Tolerance: inRelay, got: R{row}, want: "missing publish:t"},
-		{name: "a parked event", Tolerance: Tolerance{Faults: after(fault.Failure, true), HasDeadLetter: true}, got: R{row}},
+		{name: "a lost event", Tolerance: inRelay, got: snapshot{row}, want: "missing publish:t"},
+		{name: "an event kept as a dead letter", Tolerance: Tolerance{Faults: after(fault.Failure, true), HasDeadLetter: true}, got: snapshot{row}},
 
-		{name: "attempts after a fault", Tolerance: inHandler, got: R{row, event, entry("attempts", "n", "1")}},
-		{name: "attempts without one", got: R{row, event, entry("attempts", "n", "1")}, want: "extra attempts"},
-		{name: "a lost row with that name", Tolerance: inHandler, right: R{row, entry("exam_attempts", "n", "1")}, got: R{row}, want: "missing exam_attempts"},
-		{name: "a count that only a fault raises", Tolerance: inHandler, right: R{entry("jobs", "retries", "0")}, got: R{entry("jobs", "retries", "1")}},
-		{name: "a count of the handler", Tolerance: inHandler, right: R{entry("users", "failed_attempts", "1")}, got: R{entry("users", "failed_attempts", "2")}, want: "users.failed_attempts"},
-		{name: "a count of the relay", Tolerance: inRelay, right: R{entry("outbox", "tries", "1")}, got: R{entry("outbox", "tries", "2")}},
-		{name: "a lost count of the relay", Tolerance: inRelay, right: R{entry("outbox", "tries", "1")}, got: R{entry("outbox", "tries", "0")}, want: "outbox.tries"},
+		{name: "attempts after a fault", Tolerance: inHandler, got: snapshot{row, event, entry("attempts", "n", "1")}},
+		{name: "attempts without a fault", got: snapshot{row, event, entry("attempts", "n", "1")}, want: "extra attempts"},
+		{name: "a lost row with that name", Tolerance: inHandler, expected: snapshot{row, entry("exam_attempts", "n", "1")}, got: snapshot{row}, want: "missing exam_attempts"},
+		{name: "a count that only a fault raises", Tolerance: inHandler, expected: snapshot{entry("jobs", "retries", "0")}, got: snapshot{entry("jobs", "retries", "1")}},
+		{name: "a count of the handler", Tolerance: inHandler, expected: snapshot{entry("users", "failed_attempts", "1")}, got: snapshot{entry("users", "failed_attempts", "2")}, want: "users.failed_attempts"},
+		{name: "a count of the relay", Tolerance: inRelay, expected: snapshot{entry("outbox", "tries", "1")}, got: snapshot{entry("outbox", "tries", "2")}},
+		{name: "a lost count of the relay", Tolerance: inRelay, expected: snapshot{entry("outbox", "tries", "1")}, got: snapshot{entry("outbox", "tries", "0")}, want: "outbox.tries"},
 
-		{name: "a backoff", Tolerance: inRelay, right: due("outbox", 0), got: due("outbox", 10*time.Minute)},
-		{name: "a later time elsewhere", Tolerance: inRelay, right: due("rentals", 0), got: due("rentals", 10*time.Minute), want: "rentals.due"},
-		{name: "an old row is cleaned up", Tolerance: Tolerance{Relay: concurrent, HasShiftedTimes: true}, right: R{row, entry("inbox", "n", "1")}, got: R{row}},
-		{name: "a new one is missing", Tolerance: Tolerance{Relay: concurrent}, right: R{row, entry("inbox", "n", "1")}, got: R{row}, want: "missing inbox"},
+		{name: "a backoff", Tolerance: inRelay, expected: due("outbox", 0), got: due("outbox", 10*time.Minute)},
+		{name: "a later time elsewhere", Tolerance: inRelay, expected: due("rentals", 0), got: due("rentals", 10*time.Minute), want: "rentals.due"},
+		{name: "an old row is cleaned up", Tolerance: Tolerance{Relay: concurrent, HasShiftedTimes: true}, expected: snapshot{row, entry("inbox", "n", "1")}, got: snapshot{row}},
+		{name: "a new row is missing", Tolerance: Tolerance{Relay: concurrent}, expected: snapshot{row, entry("inbox", "n", "1")}, got: snapshot{row}, want: "missing inbox"},
 
-		{name: "a lock that is left", Tolerance: inHandler, got: R{row, event, expiring}},
-		{name: "one that is left without a fault", got: R{row, event, expiring}, want: "extra redis:lock"},
-		{name: "one that is left for good", Tolerance: inHandler, got: R{row, event, entry("redis:lock", "key", "1")}, want: "extra redis:lock"},
-		{name: "a second key of a usual kind", Tolerance: inHandler, right: R{expiring}, got: R{expiring, expiring}, want: "extra redis:lock"},
+		{name: "a lock that is left", Tolerance: inHandler, got: snapshot{row, event, expiring}},
+		{name: "a lock that is left without a fault", got: snapshot{row, event, expiring}, want: "extra redis:lock"},
+		{name: "a lock that is left for good", Tolerance: inHandler, got: snapshot{row, event, entry("redis:lock", "key", "1")}, want: "extra redis:lock"},
+		{name: "a second key of a usual kind", Tolerance: inHandler, expected: snapshot{expiring}, got: snapshot{expiring, expiring}, want: "extra redis:lock"},
 
-		{name: "an ignored table", Tolerance: Tolerance{Ignored: []string{"att*"}}, got: R{row, event, entry("attempts", "n", "1")}},
-		{name: "a late message is recorded", Tolerance: Tolerance{Inboxes: []string{"inbox"}}, got: R{row, event, entry("inbox", "n", "1")}},
-		{name: "a table only has the name", got: R{row, event, entry("consumed_credits", "n", "1")}, want: "extra consumed_credits"},
+		{name: "an ignored table", Tolerance: Tolerance{Ignored: []string{"att*"}}, got: snapshot{row, event, entry("attempts", "n", "1")}},
+		{name: "an out-of-order message is recorded", Tolerance: Tolerance{Inboxes: []string{"inbox"}}, got: snapshot{row, event, entry("inbox", "n", "1")}},
+		{name: "a table only has the name", got: snapshot{row, event, entry("consumed_credits", "n", "1")}, want: "extra consumed_credits"},
 	} {
-		if test.right == nil {
-			test.right = R{row, event}
+		if test.expected == nil {
+			test.expected = snapshot{row, event}
 		}
 		if test.got == nil {
-			test.got = R{row, event, event}
+			test.got = snapshot{row, event, event}
 		}
-		clock, m := state.Clock{Epoch: now, Began: now, Ended: now}, state.NewPlaceholders(nil, "")
-		m.Learn([]R{slices.Concat(due("outbox", 0), due("rentals", 0))}, []R{slices.Concat(due("outbox", 1), due("rentals", 1))})
-		test.FaultFree = []R{test.right.At(clock)}
-		wrongResults, tolerated := test.Differences(m.Diff, test.FaultFree, test.got.At(clock))
-		if got := names(wrongResults); got != test.want || (len(tolerated) > 0) != (got == "" && test.Ignored == nil) {
-			t.Errorf("%s: got %q with the excuses %q, want %q", test.name, got, tolerated, test.want)
+		clock, placeholders := state.Clock{Epoch: now, Began: now, Ended: now}, state.NewPlaceholders(nil, "")
+		placeholders.Learn([]snapshot{slices.Concat(due("outbox", 0), due("rentals", 0))}, []snapshot{slices.Concat(due("outbox", 1), due("rentals", 1))})
+		test.FaultFree = []snapshot{test.expected.At(clock)}
+		differences, tolerated := test.Differences(placeholders.Diff, test.FaultFree, test.got.At(clock))
+		if got := names(differences); got != test.want || (len(tolerated) > 0) != (got == "" && test.Ignored == nil) {
+			t.Errorf("%s: got %q with the tolerated differences %q, want %q", test.name, got, tolerated, test.want)
 		}
 	}
 }

@@ -21,7 +21,7 @@ type Trace struct {
 	Printed map[string]bool
 	output  []string
 	// traced is the last process that has printed the stacks of its goroutines.
-	traced string
+	stackPrinter string
 }
 
 type line struct {
@@ -34,15 +34,17 @@ type line struct {
 const Nobody = " "
 
 // Event adds a line.
-func (s *Trace) Event(p, text, remark string) { s.add(line{process: p, text: text, remark: remark}) }
+func (t *Trace) Event(process, text, remark string) {
+	t.add(line{process: process, text: text, remark: remark})
+}
 
 // add counts a line that repeats the last one.
-func (s *Trace) add(l line) {
-	if n := len(s.lines); n > 0 && s.lines[n-1] == (line{l.process, l.text, l.remark, l.isOperation, s.lines[n-1].count}) {
-		s.lines[n-1].count++
+func (t *Trace) add(l line) {
+	if n := len(t.lines); n > 0 && t.lines[n-1] == (line{l.process, l.text, l.remark, l.isOperation, t.lines[n-1].count}) {
+		t.lines[n-1].count++
 	} else {
 		l.count = 1
-		s.lines = append(s.lines, l)
+		t.lines = append(t.lines, l)
 	}
 }
 
@@ -50,41 +52,41 @@ func (s *Trace) add(l line) {
 const OutsideTx = "on another connection: "
 
 // Operation adds a line for a step, and returns the index of the last line.
-func (s *Trace) Operation(p, text, remark string) int {
-	if !s.IsBrief || remark != "" {
-		s.add(line{process: p, text: text, remark: remark, isOperation: true})
+func (t *Trace) Operation(process, text, remark string) int {
+	if !t.IsBrief || remark != "" {
+		t.add(line{process: process, text: text, remark: remark, isOperation: true})
 	}
-	return len(s.lines) - 1
+	return len(t.lines) - 1
 }
 
-var removal = regexp.MustCompile(`(?i)\b(?:DROP\s+(?:TABLE|SCHEMA)|TRUNCATE|DELETE\s+FROM|FLUSHDB|FLUSHALL)\b[^;]*`)
+var destructiveStatement = regexp.MustCompile(`(?i)\b(?:DROP\s+(?:TABLE|SCHEMA)|TRUNCATE|DELETE\s+FROM|FLUSHDB|FLUSHALL)\b[^;]*`)
 
 // Starts is told of a statement that a further process makes as it starts. It adds a line only for one that removes data.
-func (s *Trace) Starts(p, text string) {
-	if found := removal.FindString(text); found != "" {
-		s.Event(p, "runs as it starts: "+state.Short(found), "")
+func (t *Trace) Starts(process, text string) {
+	if found := destructiveStatement.FindString(text); found != "" {
+		t.Event(process, "runs as it starts: "+state.Short(found), "")
 	}
 }
 
 // LastLine returns the text of the last line, which must exist.
-func (s *Trace) LastLine() string { return state.Short(s.lines[len(s.lines)-1].text) }
+func (t *Trace) LastLine() string { return state.Short(t.lines[len(t.lines)-1].text) }
 
 // Crashes is told that p ends, after the step with the given index has hung.
-func (s *Trace) Crashes(p string, index int) {
-	if len(s.lines) > index+1 {
-		s.lines[index].remark = "HANGS"
-		s.Event(p, "still has no response to the operation that hangs", "the process CRASHES")
+func (t *Trace) Crashes(process string, index int) {
+	if len(t.lines) > index+1 {
+		t.lines[index].remark = "HANGS"
+		t.Event(process, "still has no response to the operation that hangs", "the process CRASHES")
 	}
 }
 
 var (
 	colors       = regexp.MustCompile(`\x1b\[[0-9;]*[a-zA-Z]`)
-	numbered     = regexp.MustCompile(`[\w.-]*(?:\d|` + state.Hidden + `)[\w.-]*`)
-	traceHeading = regexp.MustCompile(`^goroutine \d+ .*:$`)
+	variableWord = regexp.MustCompile(`[\w.-]*(?:\d|` + state.Hidden + `)[\w.-]*`)
+	stackHeading = regexp.MustCompile(`^goroutine \d+ .*:$`)
 )
 
 // Prints adds a line to the output of p.
-func (s *Trace) Prints(p, text string) {
+func (t *Trace) Prints(process, text string) {
 	const kept = 12
 	text = strings.Map(func(c rune) rune {
 		if unicode.IsControl(c) {
@@ -93,66 +95,66 @@ func (s *Trace) Prints(p, text string) {
 		return c
 	}, colors.ReplaceAllString(text, ""))
 	text = strings.TrimSpace(text)
-	shape := numbered.ReplaceAllString(text, "")
-	if text == "" || s.Usual[shape] {
+	shape := variableWord.ReplaceAllString(text, "")
+	if text == "" || t.Usual[shape] {
 		return
 	}
-	if s.Printed == nil {
-		s.Printed = map[string]bool{}
+	if t.Printed == nil {
+		t.Printed = map[string]bool{}
 	}
-	s.Printed[shape] = true
+	t.Printed[shape] = true
 	// The stacks of a panic would push its message out.
-	if s.traced == p {
+	if t.stackPrinter == process {
 		return
 	}
-	if traceHeading.MatchString(text) {
-		s.traced = p
+	if stackHeading.MatchString(text) {
+		t.stackPrinter = process
 	}
-	s.output = append(s.output[max(0, len(s.output)-kept+1):], p+" "+state.Short(text))
+	t.output = append(t.output[max(0, len(t.output)-kept+1):], process+" "+state.Short(text))
 }
 
 // HasPrinted reports whether the last output contains text.
-func (s *Trace) HasPrinted(text string) bool {
-	return slices.ContainsFunc(s.output, func(line string) bool { return strings.Contains(line, text) })
+func (t *Trace) HasPrinted(text string) bool {
+	return slices.ContainsFunc(t.output, func(line string) bool { return strings.Contains(line, text) })
 }
 
 // Waits adds a remark to the last step of p.
-func (s *Trace) Waits(p, why string) {
-	for i := len(s.lines) - 1; i >= 0 && why != ""; i-- {
-		if s.lines[i].process == p {
-			s.lines[i].remark = why
+func (t *Trace) Waits(process, why string) {
+	for i := len(t.lines) - 1; i >= 0 && why != ""; i-- {
+		if t.lines[i].process == process {
+			t.lines[i].remark = why
 			return
 		}
 	}
 }
 
 // Explain returns the report for an error of an undisturbed run.
-func (s *Trace) Explain(err error) error {
+func (t *Trace) Explain(err error) error {
 	switch {
-	case len(s.lines) == 0 && len(s.output) == 0:
+	case len(t.lines) == 0 && len(t.output) == 0:
 		return err
-	case len(s.lines) == 0:
-		return fmt.Errorf("%w.\n%s", err, s)
+	case len(t.lines) == 0:
+		return fmt.Errorf("%w.\n%s", err, t)
 	}
-	return fmt.Errorf("without any fault, %w.\nWhat happened:\n%s", err, s)
+	return fmt.Errorf("without any fault, %w.\nWhat happened:\n%s", err, t)
 }
 
-func (s Trace) String() string { return s.Located(nil) }
+func (t Trace) String() string { return t.Located(nil) }
 
 // Located returns the lines, each step with the source line that locate knows for its text.
 // Of a long story, it keeps those around each remark, and both ends.
-func (s Trace) Located(locate func(text string) string) string {
+func (t Trace) Located(locate func(text string) string) string {
 	const context = 20
-	isShown := make([]bool, len(s.lines))
-	for i, l := range s.lines {
-		if l.remark != "" || i == 0 || i == len(s.lines)-1 {
-			for near := max(0, i-context); near <= min(i+context, len(s.lines)-1); near++ {
+	isShown := make([]bool, len(t.lines))
+	for i, l := range t.lines {
+		if l.remark != "" || i == 0 || i == len(t.lines)-1 {
+			for near := max(0, i-context); near <= min(i+context, len(t.lines)-1); near++ {
 				isShown[near] = true
 			}
 		}
 	}
 	var b strings.Builder
-	for i, l := range s.lines {
+	for i, l := range t.lines {
 		if !isShown[i] {
 			if isShown[i-1] {
 				b.WriteString("    ...\n")
@@ -176,11 +178,11 @@ func (s Trace) Located(locate func(text string) string) string {
 		b.WriteString("\n")
 	}
 	heading := "The last output of the program:"
-	if s.Usual != nil {
+	if t.Usual != nil {
 		heading = "The program prints this only here:"
 	}
-	if len(s.output) > 0 {
-		b.WriteString(heading + "\n  " + strings.Join(s.output, "\n  ") + "\n")
+	if len(t.output) > 0 {
+		b.WriteString(heading + "\n  " + strings.Join(t.output, "\n  ") + "\n")
 	}
 	return b.String()
 }

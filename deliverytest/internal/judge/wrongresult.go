@@ -28,29 +28,29 @@ type wrongResult struct {
 	isLastUse bool
 }
 
-func (j *Judge) wrongResultsOf(t *plan.Scenario, o *Outcome) (wrongResults []wrongResult) {
+func (j *Judge) wrongResultsOf(s *plan.Scenario, o *Outcome) (wrongResults []wrongResult) {
 	switch {
 	case o.Err != nil:
 		return []wrongResult{{name: string(o.problem()), text: o.Err.Error()}}
-	case len(o.Differences) == 0 && j.AcksEarly && len(t.Faults) == 0:
+	case len(o.Differences) == 0 && j.AcksEarly && len(s.Faults) == 0:
 		// After a fault, the right result shows that the work is done. Otherwise it may be what a pending duplicate will spoil.
 		return []wrongResult{{name: earlyAck, text: "the program acknowledges before its work or not at all, so that nothing shows when that is done"}}
 	}
 	for _, d := range o.Differences {
-		isBeside := func(other state.Difference) bool { return other.Source == d.Source && !other.IsTime() }
-		h := wrongResult{d.Name, d.Text, d, d.IsTime() && words.LastUse.MatchString(d.Field) && !slices.ContainsFunc(o.Differences, isBeside)}
+		isNonTimeInSameSource := func(other state.Difference) bool { return other.Source == d.Source && !other.IsTime() }
+		w := wrongResult{d.Name, d.Text, d, d.IsTime() && words.LastUse.MatchString(d.Field) && !slices.ContainsFunc(o.Differences, isNonTimeInSameSource)}
 		switch { // to accept a double credit must not hide a lost one
 		case d.Excess() > 0:
-			h.name += " too high"
+			w.name += " too high"
 		case d.Excess() < 0:
-			h.name += " too low"
+			w.name += " too low"
 		case d.Lateness() > 0:
-			h.name += " too late"
+			w.name += " too late"
 		case d.Lateness() < 0:
-			h.name += " too early"
+			w.name += " too early"
 		}
-		if !slices.ContainsFunc(wrongResults, func(other wrongResult) bool { return other.text == h.text }) {
-			wrongResults = append(wrongResults, h)
+		if !slices.ContainsFunc(wrongResults, func(other wrongResult) bool { return other.text == w.text }) {
+			wrongResults = append(wrongResults, w)
 		}
 	}
 	return wrongResults
@@ -65,33 +65,33 @@ func (o *Outcome) problem() ProblemKind {
 }
 
 // isDoubt reports whether h shows no harm, but leaves it open.
-func (h wrongResult) isDoubt() bool {
-	return h.name == earlyAck || h.name == string(TimedOut) || h.name == string(Unreached)
+func (w wrongResult) isInconclusive() bool {
+	return w.name == earlyAck || w.name == string(TimedOut) || w.name == string(Unreached)
 }
 
 // covers reports whether an acceptance names h in a run of the given check.
 //
 // Its form is "CHECK, CHECK: HARM, HARM; CHECK: HARM". Copies and the early acknowledgement may also stand alone, for each check.
-func covers(what string, kind *fault.Kind, h wrongResult) bool {
-	if what == h.name && (h.Kind == state.Duplicate || h.name == earlyAck) {
+func covers(what string, kind *fault.Kind, w wrongResult) bool {
+	if what == w.name && (w.Kind == state.Duplicate || w.name == earlyAck) {
 		return true
 	}
-	isHarm := func(name string) bool { return name != "" && (name == h.name || name == h.Name) }
+	namesResult := func(name string) bool { return name != "" && (name == w.name || name == w.Name) }
 	return slices.ContainsFunc(append(strings.Split(what, "; "), what), func(clause string) bool {
-		checks, wrongResults, _ := strings.Cut(clause, ": ")
-		return slices.ContainsFunc(strings.Split(checks, ", "), kind.IsNamed) && slices.ContainsFunc(append(strings.Split(wrongResults, ", "), wrongResults), isHarm)
+		faultNames, wrongResults, _ := strings.Cut(clause, ": ")
+		return slices.ContainsFunc(strings.Split(faultNames, ", "), kind.IsNamed) && slices.ContainsFunc(append(strings.Split(wrongResults, ", "), wrongResults), namesResult)
 	})
 }
 
 // coversRun reports whether an acceptance names a whole run, whatever its harms: by its step, or by a kind of bug.
-func coversRun(what string, t *plan.Scenario, o *Outcome) bool {
+func coversScenario(what string, s *plan.Scenario, o *Outcome) bool {
 	switch {
 	case what == ignoredErrors:
 		return o.IsSwallowed
-	case what == t.Kind.Name && t.Kind.IsAcceptedByName:
+	case what == s.Kind.Name && s.Kind.IsAcceptedByName:
 		return true
-	case what == fault.AnyFault.String()+t.Place():
-		return t.Kind.IsIn(fault.AnyFault)
+	case what == fault.AnyFault.String()+s.Place():
+		return s.Kind.IsIn(fault.AnyFault)
 	}
-	return len(t.Faults) > 0 && what == t.Label()
+	return len(s.Faults) > 0 && what == s.Label()
 }

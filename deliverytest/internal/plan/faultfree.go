@@ -19,8 +19,8 @@ const (
 )
 
 // NameOf returns the name of the message with the given index.
-func (q Method) NameOf(message int) string {
-	if q == Requests {
+func (m Method) NameOf(message int) string {
+	if m == Requests {
 		return fmt.Sprintf("request %d", message+1)
 	}
 	return fmt.Sprintf("message %d", message+1)
@@ -55,8 +55,8 @@ type Work struct {
 }
 
 // Operations returns those of the handlers, and those of the relays.
-func (ref *FaultFreeRun) Operations() (handlers, relays []op.Operation) {
-	for _, w := range ref.Works {
+func (run *FaultFreeRun) Operations() (handlers, relays []op.Operation) {
+	for _, w := range run.Works {
 		handlers, relays = append(handlers, w.Handler...), append(relays, w.Relay...)
 	}
 	return handlers, relays
@@ -64,12 +64,12 @@ func (ref *FaultFreeRun) Operations() (handlers, relays []op.Operation) {
 
 // Divide adds the work of a program for the next message. Its steps belong to the
 // relay from the first poll on whose shape isRelay holds, and to the handler before.
-func (ref *FaultFreeRun) Divide(all *op.Work, isRelay func(shape string) bool) {
-	w, worksOn := Work{Delivery: all.Delivery}, false
+func (run *FaultFreeRun) Divide(all *op.Work, isRelay func(shape string) bool) {
+	w, worksAfterAck := Work{Delivery: all.Delivery}, false
 	for _, o := range all.Routed(len(all.Operations)) {
 		switch {
 		case o.Kind == op.Ack:
-			worksOn = false
+			worksAfterAck = false
 			if o.Occurrence == 1 || o.Occurrence == 2 && o.Name == op.Acknowledgement { // beyond that, a client may send several as one
 				w.Acks = append(w.Acks, o.ID())
 			}
@@ -77,15 +77,15 @@ func (ref *FaultFreeRun) Divide(all *op.Work, isRelay func(shape string) bool) {
 		case o.Kind == op.Poll, w.Relay != nil && (o.IsOutgoing() || o.Occurrence == 1): // how a relay batches its statements depends on when it polls
 			w.Relay = append(w.Relay, o)
 		case w.Relay == nil:
-			w.Handler, worksOn = append(w.Handler, o), worksOn || o.IsStatement() || o.IsHTTP()
+			w.Handler, worksAfterAck = append(w.Handler, o), worksAfterAck || o.IsStatement() || o.IsHTTP()
 		}
 	}
 	w.FirstRound = w.Relay
-	ref.Works, ref.AcksEarly = append(ref.Works, w), ref.AcksEarly || worksOn || !slices.Contains(w.Acks, op.Acknowledgement.First())
+	run.Works, run.AcksEarly = append(run.Works, w), run.AcksEarly || worksAfterAck || !slices.Contains(w.Acks, op.Acknowledgement.First())
 }
 
 // targets returns the steps that get a fault. Of those that a loop repeats, these are the first two and the last.
-func targets(operations []op.Operation) (chosen []op.Operation) {
+func faultTargets(operations []op.Operation) (chosen []op.Operation) {
 	total, seen := map[string]int{}, map[string]int{}
 	for _, o := range operations {
 		total[o.Text]++
@@ -100,44 +100,44 @@ func targets(operations []op.Operation) (chosen []op.Operation) {
 
 // twinOf returns the first message that a program handles just as it does message i: it comes by the
 // same route, and leads to the same statements in the same transactions. For a function, that is i.
-func (ref *FaultFreeRun) twinOf(i int) int {
+func (run *FaultFreeRun) firstEquivalentOf(i int) int {
 	route := func(w Work) string {
 		if w.Delivery == nil {
 			return ""
 		}
 		return w.Delivery.Topic
 	}
-	if !ref.IsProgram {
+	if !run.IsProgram {
 		return i
 	}
-	return slices.IndexFunc(ref.Works, func(w Work) bool {
-		return route(w) == route(ref.Works[i]) && slices.EqualFunc(w.Handler, ref.Works[i].Handler, isSame)
+	return slices.IndexFunc(run.Works, func(w Work) bool {
+		return route(w) == route(run.Works[i]) && slices.EqualFunc(w.Handler, run.Works[i].Handler, isSameOperation)
 	})
 }
 
-func isSame(a, b op.Operation) bool {
+func isSameOperation(a, b op.Operation) bool {
 	return a.ID() == b.ID() && a.Shape == b.Shape && a.Autocommits == b.Autocommits
 }
 
 // handlerOf returns the steps of the handler for message i, unless its twin gets their faults.
-func (ref *FaultFreeRun) handlerOf(i int) []op.Operation {
-	if ref.twinOf(i) < i {
+func (run *FaultFreeRun) handlerOf(i int) []op.Operation {
+	if run.firstEquivalentOf(i) < i {
 		return nil
 	}
-	return ref.Works[i].Handler
+	return run.Works[i].Handler
 }
 
 // relayOf returns the steps of the relay for message i. In a program, each gets its faults only with the first message that has it.
-func (ref *FaultFreeRun) relayOf(i int) []op.Operation {
-	return slices.DeleteFunc(targets(ref.Works[i].Relay), func(o op.Operation) bool {
-		return ref.IsProgram && slices.ContainsFunc(ref.Works[:i], func(earlier Work) bool {
-			return slices.ContainsFunc(earlier.Relay, func(e op.Operation) bool { return isSame(e, o) })
+func (run *FaultFreeRun) relayOf(i int) []op.Operation {
+	return slices.DeleteFunc(faultTargets(run.Works[i].Relay), func(o op.Operation) bool {
+		return run.IsProgram && slices.ContainsFunc(run.Works[:i], func(earlier Work) bool {
+			return slices.ContainsFunc(earlier.Relay, func(e op.Operation) bool { return isSameOperation(e, o) })
 		})
 	})
 }
 
 // staysInOrder reports whether a broker gives two messages to one consumer, one after the other.
-func (ref *FaultFreeRun) staysInOrder(i, j int) bool {
-	a, b := ref.Works[i].Delivery, ref.Works[j].Delivery
+func (run *FaultFreeRun) staysInOrder(i, j int) bool {
+	a, b := run.Works[i].Delivery, run.Works[j].Delivery
 	return a != nil && b != nil && a.Log != "" && a.Log == b.Log && a.Key != "" && a.Key == b.Key
 }

@@ -13,7 +13,7 @@ import (
 const ack = "acknowledgement"
 
 // work returns one with the given steps, whose kinds follow from their names. A write outside BEGIN and COMMIT commits itself.
-func work(isRelay bool, names ...string) *op.Work {
+func newWork(isRelay bool, names ...string) *op.Work {
 	w, isInTx := op.NewWork(0, isRelay), false
 	for _, name := range names {
 		o := op.Operation{Kind: op.Query, Server: "the database", Name: optest.Name(name), Text: name, Shape: name}
@@ -42,109 +42,109 @@ func work(isRelay bool, names ...string) *op.Work {
 }
 
 // function returns the reference of a function that makes the same steps for each of n messages.
-func function(n int, handler []string, relay ...string) *FaultFreeRun {
-	ref := new(FaultFreeRun)
+func inProcessRun(n int, handler []string, relay ...string) *FaultFreeRun {
+	run := new(FaultFreeRun)
 	for range n {
-		r := work(true, relay...).Routed(len(relay))
-		ref.Works = append(ref.Works, Work{Handler: work(false, handler...).Routed(len(handler)), Relay: r, FirstRound: r, Acks: []op.ID{op.Acknowledgement.First()}})
+		r := newWork(true, relay...).Routed(len(relay))
+		run.Works = append(run.Works, Work{Handler: newWork(false, handler...).Routed(len(handler)), Relay: r, FirstRound: r, Acks: []op.ID{op.Acknowledgement.First()}})
 	}
-	return ref
+	return run
 }
 
 // program is like function. Each message comes as the given delivery, or as a request if that is nil.
-func program(n int, d *op.Delivery, names ...string) *FaultFreeRun {
-	ref := &FaultFreeRun{IsProgram: true}
+func endToEndRun(n int, d *op.Delivery, names ...string) *FaultFreeRun {
+	run := &FaultFreeRun{IsProgram: true}
 	for range n {
-		w := work(false, names...)
+		w := newWork(false, names...)
 		w.Delivery = d
-		ref.Divide(w, func(shape string) bool { return shape != "poll SELECT statistics" })
+		run.Divide(w, func(shape string) bool { return shape != "poll SELECT statistics" })
 	}
-	return ref
+	return run
 }
 
 // Users store these names, in Accept and in -run. Together they have each check.
-func TestTrials(t *testing.T) {
-	fixedPort := program(1, nil, "UPDATE a", ack)
+func TestScenarios(t *testing.T) {
+	fixedPort := endToEndRun(1, nil, "UPDATE a", ack)
 	fixedPort.FixedPort = 8080
-	fallback, windows := function(1, []string{"publish t"}), program(2, &op.Delivery{}, "SELECT a", ack)
-	fallback.HasRelay, windows.HasBroker, windows.LacksSignals = true, true, true
+	fallback, noSignals := inProcessRun(1, []string{"publish t"}), endToEndRun(2, &op.Delivery{}, "SELECT a", ack)
+	fallback.HasRelay, noSignals.HasBroker, noSignals.LacksSignals = true, true, true
 	for _, test := range []struct {
-		name     string
-		question Method
-		ref      *FaultFreeRun
+		name   string
+		method Method
+		run    *FaultFreeRun
 		// want lists the trials, each without "message " at its start.
 		want, note string
 	}{
-		{name: "a transaction", question: Messages, ref: function(1, []string{"BEGIN", "UPDATE a", "COMMIT"}), want: `
+		{name: "a transaction", method: Messages, run: inProcessRun(1, []string{"BEGIN", "UPDATE a", "COMMIT"}), want: `
 			1/duplicate
 			1/duplicate race at COMMIT
 			1/crash at BEGIN; 1/failure at BEGIN; 1/outage at BEGIN
 			1/crash at UPDATE a; 1/failure at UPDATE a; 1/outage at UPDATE a
 			1/crash at COMMIT; 1/failure at COMMIT; 1/outage at COMMIT
 			1/crash at acknowledgement; 1/late answer at COMMIT`},
-		{name: "two messages", question: Messages, ref: function(2, []string{"UPDATE a"}), want: `
+		{name: "two messages", method: Messages, run: inProcessRun(2, []string{"UPDATE a"}), want: `
 			1/duplicate; 1/late duplicate; 1/duplicate race within UPDATE a
 			2/duplicate; 2/duplicate race within UPDATE a
 			messages 1 and 2/race within UPDATE a; messages 2 and 1/race within UPDATE a
 			1/crash at UPDATE a; 1/failure at UPDATE a; 1/outage at UPDATE a; 1/crash at acknowledgement
 			2/crash at UPDATE a; 2/failure at UPDATE a; 2/outage at UPDATE a; 2/crash at acknowledgement
 			1/late answer at UPDATE a; 2/late answer at UPDATE a`},
-		{name: "the risks of a publish", question: Requests, ref: function(1, []string{"publish unconfirmed", "publish transient", "publish foreign"}), want: `
+		{name: "the risks of a publish", method: Requests, run: inProcessRun(1, []string{"publish unconfirmed", "publish transient", "publish foreign"}), want: `
 			request 1/crash at publish unconfirmed; request 1/no confirmation at publish unconfirmed
 			request 1/crash at publish transient; request 1/failure at publish transient
 			request 1/outage at publish transient; request 1/broker restart at publish transient
 			request 1/crash at publish foreign; request 1/failure at publish foreign
 			request 1/outage at publish foreign; request 1/no queue at publish foreign
 			request 1/late answer at publish transient; request 1/late answer at publish foreign`},
-		{name: "a relay", question: Requests, ref: function(1, nil, "SELECT outbox", "publish unconfirmed"), want: `
+		{name: "a relay", method: Requests, run: inProcessRun(1, nil, "SELECT outbox", "publish unconfirmed"), want: `
 			request 1/crash at relay SELECT outbox; request 1/failure at relay SELECT outbox; request 1/outage at relay SELECT outbox
 			request 1/crash at relay publish unconfirmed; request 1/no confirmation at relay publish unconfirmed
 			request 1/two relays at relay publish unconfirmed`},
-		{name: "a loop", question: Late, ref: function(2, []string{"SELECT a", "SELECT a", "SELECT a", "SELECT a"}), want: `
+		{name: "a loop", method: Late, run: inProcessRun(2, []string{"SELECT a", "SELECT a", "SELECT a", "SELECT a"}), want: `
 			1 after 2/late
 			messages 1 and 2/race at SELECT a (2); messages 1 and 2/race at SELECT a (4)
 			messages 2 and 1/race at SELECT a (2); messages 2 and 1/race at SELECT a (4)`},
-		{name: "a lock without an owner", question: AnyOrder, ref: function(2, []string{"SELECT a", "SETNX k", "SELECT b", "DEL k", "SETNX l", "SELECT c"}), want: `
+		{name: "a lock without an owner", method: AnyOrder, run: inProcessRun(2, []string{"SELECT a", "SETNX k", "SELECT b", "DEL k", "SETNX l", "SELECT c"}), want: `
 			messages 2 1/order
 			messages 1 and 2/race at SETNX k; messages 1 and 2/race at SELECT b; messages 1 and 2/race at DEL k; messages 1 and 2/race at SETNX l; messages 1 and 2/race at SELECT c
 			messages 2 and 1/race at SETNX k; messages 2 and 1/race at SELECT b; messages 2 and 1/race at DEL k; messages 2 and 1/race at SETNX l; messages 2 and 1/race at SELECT c
 			messages 1 and 2/expired lock at SELECT b; messages 2 and 1/expired lock at SELECT b`},
-		{name: "orders", question: AnyOrder, ref: function(3, nil), want: `
+		{name: "orders", method: AnyOrder, run: inProcessRun(3, nil), want: `
 			messages 2 1/order; messages 1 3 2/order; messages 3 1 2/order; messages 2 3 1/order; messages 3 2 1/order`},
-		{name: "a program has each fault once, and one key stays in order", question: Messages, ref: program(2, &op.Delivery{Log: "t", Key: "k", Body: "{}"}, "SELECT a", "UPDATE a", ack), want: `
+		{name: "a program has each fault once, and one key stays in order", method: Messages, run: endToEndRun(2, &op.Delivery{Log: "t", Key: "k", Body: "{}"}, "SELECT a", "UPDATE a", ack), want: `
 			1/duplicate; 1/late duplicate; 1/duplicate race at UPDATE a; 1/duplicate race within UPDATE a; 2/duplicate
 			1/crash at SELECT a; 1/failure at SELECT a; 1/outage at SELECT a; 1/crash at UPDATE a; 1/failure at UPDATE a
 			1/crash at acknowledgement; 1/overtaking at SELECT a; 1/late answer at UPDATE a; 2/restart at SELECT a
 			backlog/backlog at SELECT a; backlog/failure at SELECT a; backlog/shutdown at SELECT a; backlog/unreadable message; 2/rebalance`, note: "message 2 is handled just as message 1 is, which gets the faults for both"},
-		{name: "the relay of a program", question: Requests, ref: program(2, nil, ack, "poll SELECT statistics", "poll SELECT outbox", "publish t", "acknowledgement of t"), want: `
+		{name: "the relay of a program", method: Requests, run: endToEndRun(2, nil, ack, "poll SELECT statistics", "poll SELECT outbox", "publish t", "acknowledgement of t"), want: `
 			request 1/failure at poll SELECT outbox
 			request 1/crash at publish t; request 1/failure at publish t; request 1/outage at publish t
 			request 1/crash at acknowledgement of t; request 1/overtaking at publish t; request 1/two relays at publish t; request 1/late answer at publish t
 			relay's backlog/failure at publish t; relay's backlog/failure at publish t (2); relay's backlog/shutdown at publish t`,
 			note: "request 2 is handled just as request 1 is, which gets the faults for both"},
-		{name: "an early acknowledgement", question: Messages, ref: program(1, &op.Delivery{}, ack, "UPDATE a"), want: `
+		{name: "an early acknowledgement", method: Messages, run: endToEndRun(1, &op.Delivery{}, ack, "UPDATE a"), want: `
 			1/crash at UPDATE a; 1/failure at UPDATE a; 1/outage at UPDATE a; 1/crash at acknowledgement; 1/duplicate; 1/late answer at UPDATE a`,
 			note: `the program acknowledges before its work or not at all, so that nothing shows when a replica is done. These races are left out: "duplicate race"`},
-		{name: "no acknowledgement", question: Messages, ref: program(2, &op.Delivery{}, "SELECT a"), want: `
+		{name: "no acknowledgement", method: Messages, run: endToEndRun(2, &op.Delivery{}, "SELECT a"), want: `
 			1/crash at SELECT a; 1/failure at SELECT a; 1/outage at SELECT a; 1/duplicate; 1/late duplicate; 2/duplicate; 2/restart at SELECT a`,
 			note: "message 2 is handled just as message 1 is, which gets the faults for both; " +
 				"no backlog, shutdown or cut connection is tried, since those need an acknowledgement after the work"},
-		{name: "a relay that only a fault wakes", question: Requests, ref: fallback, want: `
+		{name: "a fallback relay", method: Requests, run: fallback, want: `
 			request 1/crash at publish t; request 1/failure at publish t; request 1/outage at publish t
 			request 1 after a failure/crash at relay publish t; request 1 after a failure/failure at relay publish t; request 1/late answer at publish t`},
-		{name: "no signals", question: Messages, ref: windows, want: `
+		{name: "no signals", method: Messages, run: noSignals, want: `
 			1/duplicate; 1/late duplicate; 2/duplicate; 1/crash at SELECT a; 1/failure at SELECT a; 1/outage at SELECT a; 1/crash at acknowledgement
 			1/overtaking at SELECT a; 2/restart at SELECT a; backlog/backlog at SELECT a; backlog/failure at SELECT a; 2/cut connection`,
 			note: "message 2 is handled just as message 1 is, which gets the faults for both; this system has no SIGTERM, so that no shutdown is tried"},
-		{name: "a twin's cache", question: Requests, ref: program(3, nil, "SET k", ack), want: `
+		{name: "the cache of an equivalent request", method: Requests, run: endToEndRun(3, nil, "SET k", ack), want: `
 			request 1/crash at SET k; request 1/failure at SET k; request 1/outage at SET k; request 2/failure at SET k; request 1/late answer at SET k; request 2/restart at SET k`,
 			note: "request 2 is handled just as request 1 is, which gets the faults for both; request 3 is handled just as request 1 is, which gets the faults for both"},
-		{name: "a fixed port", question: Messages, ref: fixedPort, want: `
+		{name: "a fixed port", method: Messages, run: fixedPort, want: `
 			1/duplicate; 1/crash at UPDATE a; 1/failure at UPDATE a; 1/outage at UPDATE a; 1/crash at acknowledgement; 1/late answer at UPDATE a`,
 			note: `the program has the fixed port 8080, so that one process runs at a time. To avoid that, take its address from Process.Addr before Run. These races are left out: "duplicate race"`},
 	} {
 		var got, want []string
-		scenarios, notes := Scenarios(test.question, test.ref)
+		scenarios, notes := Scenarios(test.method, test.run)
 		note := strings.Join(notes, "; ")
 		for _, scenario := range scenarios {
 			if got = append(got, strings.TrimPrefix(scenario.Name(), "message ")); strings.Contains(scenario.When, "%!") {
@@ -166,39 +166,39 @@ func TestSecondHandler(t *testing.T) {
 		"another statement": func(w *Work) { w.Handler[0].Shape += " WHERE b" },
 		"no transaction":    func(w *Work) { w.Handler[0].Autocommits = true },
 	} {
-		ref := program(2, &op.Delivery{Topic: "credits"}, "SELECT a", ack)
-		change(&ref.Works[1])
-		scenarios, notes := Scenarios(Messages, ref)
-		if notes != nil || !slices.ContainsFunc(scenarios, func(t *Scenario) bool { return t.Name() == "message 2/crash at SELECT a" && t.KeepsOrder() }) {
+		run := endToEndRun(2, &op.Delivery{Topic: "credits"}, "SELECT a", ack)
+		change(&run.Works[1])
+		scenarios, notes := Scenarios(Messages, run)
+		if notes != nil || !slices.ContainsFunc(scenarios, func(s *Scenario) bool { return s.Name() == "message 2/crash at SELECT a" && s.KeepsOrder() }) {
 			t.Errorf("with %s, the second message gets no crash; the notes are %q", name, notes)
 		}
 	}
 }
 
 func TestOutages(t *testing.T) {
-	outage := func(ref *FaultFreeRun) *Scenario {
-		scenarios, _ := Scenarios(Requests, ref)
-		return scenarios[slices.IndexFunc(scenarios, func(t *Scenario) bool { return t.Kind.Name == "outage" })]
+	outage := func(run *FaultFreeRun) *Scenario {
+		scenarios, _ := Scenarios(Requests, run)
+		return scenarios[slices.IndexFunc(scenarios, func(s *Scenario) bool { return s.Kind.Name == "outage" })]
 	}
-	if got := outage(function(1, []string{"SELECT a"})); got.IsLong || got.Shorter.Label() != "failure at SELECT a" || got.When != "the database refuses each operation from SELECT a on" {
-		t.Errorf("for a function, got %+v", got)
+	if got := outage(inProcessRun(1, []string{"SELECT a"})); got.IsLong || got.Shorter.Label() != "failure at SELECT a" || got.When != "the database refuses each operation from SELECT a on" {
+		t.Errorf("for an in-process test, got %+v", got)
 	}
-	if got := outage(program(1, nil, "SELECT a")); !got.IsLong || got.Shorter != nil {
-		t.Errorf("for a program, got %+v", got)
+	if got := outage(endToEndRun(1, nil, "SELECT a")); !got.IsLong || got.Shorter != nil {
+		t.Errorf("for an end-to-end test, got %+v", got)
 	}
 }
 
 func TestDivide(t *testing.T) {
-	ref := program(1, nil, "INSERT outbox", ack, "poll SELECT outbox", "publish t", "UPDATE outbox", ack, "publish t", "UPDATE outbox", ack)
+	run := endToEndRun(1, nil, "INSERT outbox", ack, "poll SELECT outbox", "publish t", "UPDATE outbox", ack, "publish t", "UPDATE outbox", ack)
 	join := func(operations []op.Operation) (names string) {
 		for _, o := range operations {
 			names += o.ID().String() + ", "
 		}
 		return names
 	}
-	handlers, relays := ref.Operations()
-	got := join(handlers) + "then " + join(relays) + "with " + fmt.Sprint(ref.Works[0].Acks)
-	if want := "INSERT outbox, then poll SELECT outbox, publish t, UPDATE outbox, publish t (2), with [acknowledgement acknowledgement (2)]"; got != want || ref.AcksEarly {
-		t.Errorf("got %s, and AcksEarly %v; want %s", got, ref.AcksEarly, want)
+	handlers, relays := run.Operations()
+	got := join(handlers) + "then " + join(relays) + "with " + fmt.Sprint(run.Works[0].Acks)
+	if want := "INSERT outbox, then poll SELECT outbox, publish t, UPDATE outbox, publish t (2), with [acknowledgement acknowledgement (2)]"; got != want || run.AcksEarly {
+		t.Errorf("got %s, and AcksEarly %v; want %s", got, run.AcksEarly, want)
 	}
 }

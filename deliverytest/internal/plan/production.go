@@ -14,9 +14,9 @@ import (
 // production returns those trials. Most need a second message, and a sign that it has been handled.
 func (p planner) production() []*Scenario {
 	if len(p.Works) < 2 || p.AcksEarly {
-		return slices.Concat(p.wakenings(), p.firstStart())
+		return slices.Concat(p.fallbackRelayFaults(), p.firstStart())
 	}
-	return slices.Concat(p.wakenings(), p.firstStart(), p.consumerBacklogs(), p.relayBacklogs(), p.disconnections())
+	return slices.Concat(p.fallbackRelayFaults(), p.firstStart(), p.consumerBacklogs(), p.relayBacklogs(), p.disconnections())
 }
 
 // consumerBacklogs lets the first two messages wait in the broker before a program starts.
@@ -50,11 +50,11 @@ func (p planner) consumerBacklogs() (scenarios []*Scenario) {
 
 // relayBacklogs lets the rows of the first two messages wait before the relay reads.
 func (p planner) relayBacklogs() (scenarios []*Scenario) {
-	sends := func(w Work) int { return slices.IndexFunc(w.Relay, op.Operation.IsOutgoing) }
-	if sends(p.Works[0]) < 0 || sends(p.Works[1]) < 0 {
+	firstOutgoing := func(w Work) int { return slices.IndexFunc(w.Relay, op.Operation.IsOutgoing) }
+	if firstOutgoing(p.Works[0]) < 0 || firstOutgoing(p.Works[1]) < 0 {
 		return nil
 	}
-	o := p.Works[0].Relay[sends(p.Works[0])]
+	o := p.Works[0].Relay[firstOutgoing(p.Works[0])]
 	add := func(kind *fault.Kind, id op.ID, when string) {
 		scenarios = append(scenarios, &Scenario{
 			Kind: kind, Repeats: []*fault.Kind{fault.Crash}, Subject: "relay's backlog",
@@ -64,7 +64,7 @@ func (p planner) relayBacklogs() (scenarios []*Scenario) {
 	}
 	if fault.Failure.Fits(o) {
 		add(fault.Failure, o.ID(), "%s fails once")
-		if other := p.Works[1].Relay[sends(p.Works[1])]; other.ID() == o.ID() {
+		if other := p.Works[1].Relay[firstOutgoing(p.Works[1])]; other.ID() == o.ID() {
 			second := o.ID()
 			second.Occurrence++
 			add(fault.Failure, second, "%s fails once")
@@ -80,10 +80,10 @@ func (p planner) relayBacklogs() (scenarios []*Scenario) {
 
 // disconnections disturbs an idle program between its first two messages.
 func (p planner) disconnections() (scenarios []*Scenario) {
-	add := func(kind *fault.Kind, play Script, when string) {
+	add := func(kind *fault.Kind, script Script, when string) {
 		scenarios = append(scenarios, &Scenario{
 			Kind: kind, Subject: p.NameOf(1), When: when + " before " + p.NameOf(1),
-			Script: play, Messages: []int{1}, Faults: []fault.Fault{{Kind: kind, Message: 1}}, IsLong: true,
+			Script: script, Messages: []int{1}, Faults: []fault.Fault{{Kind: kind, Message: 1}}, IsLong: true,
 		})
 	}
 	if p.HasBroker {
@@ -107,7 +107,7 @@ func (p planner) firstStart() []*Scenario {
 }
 
 // wakenings disturbs a relay that only sends what a handler has failed to. It has no undisturbed step, but must repeat that publish.
-func (p planner) wakenings() (scenarios []*Scenario) {
+func (p planner) fallbackRelayFaults() (scenarios []*Scenario) {
 	if _, relays := p.Operations(); !p.HasRelay || slices.ContainsFunc(relays, op.Operation.IsOutgoing) {
 		return nil
 	}
@@ -117,18 +117,18 @@ func (p planner) wakenings() (scenarios []*Scenario) {
 			continue
 		}
 		o := w.Handler[at]
-		again := o.ID()
+		retry := o.ID()
 		if p.IsProgram {
-			again.Occurrence++
+			retry.Occurrence++
 		} else {
-			again.Phase = op.Relaying
+			retry.Phase = op.Relaying
 		}
 		for _, kind := range []*fault.Kind{fault.Crash, fault.Failure} {
-			t := p.faulty(i, kind, again, o.ID().String()+" fails once, and then "+fmt.Sprintf(kind.When, again, o.Server))
-			t.Subject += " after a failure"
-			t.Faults[0].IsOptional = true
-			t.Faults = slices.Insert(t.Faults, 0, fault.Fault{Kind: fault.Failure, Message: i, Operation: o.ID()})
-			scenarios = append(scenarios, t)
+			s := p.withFault(i, kind, retry, o.ID().String()+" fails once, and then "+fmt.Sprintf(kind.When, retry, o.Server))
+			s.Subject += " after a failure"
+			s.Faults[0].IsOptional = true
+			s.Faults = slices.Insert(s.Faults, 0, fault.Fault{Kind: fault.Failure, Message: i, Operation: o.ID()})
+			scenarios = append(scenarios, s)
 		}
 		break
 	}

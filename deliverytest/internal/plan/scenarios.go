@@ -55,22 +55,22 @@ const (
 
 // RepeatedKinds returns the kinds whose wrong results t can show too, in part by chance. An Accept
 // for one of these kinds also covers t, so t is judged after the scenarios of these kinds.
-func (t *Scenario) RepeatedKinds() []*fault.Kind { return slices.Concat(t.Kind.Repeats, t.Repeats) }
+func (s *Scenario) RepeatedKinds() []*fault.Kind { return slices.Concat(s.Kind.Repeats, s.Repeats) }
 
 // KeepsOrder reports whether the messages of t first come in their usual order, one after the other.
-func (t *Scenario) KeepsOrder() bool {
-	return t.Swap == 0 && t.Script != Order && t.Script != OutOfOrder
+func (s *Scenario) KeepsOrder() bool {
+	return s.Swap == 0 && s.Script != Order && s.Script != OutOfOrder
 }
 
 // Label names the kind of t and the operation of its last fault, as in "crash at COMMIT".
-func (t *Scenario) Label() string { return t.Kind.Name + t.Place() }
+func (s *Scenario) Label() string { return s.Kind.Name + s.Place() }
 
 // Place returns the end of the label, such as " at COMMIT". It is "" if no fault has an operation.
-func (t *Scenario) Place() string {
-	if len(t.Faults) == 0 {
+func (s *Scenario) Place() string {
+	if len(s.Faults) == 0 {
 		return ""
 	}
-	switch last := t.Faults[len(t.Faults)-1]; {
+	switch last := s.Faults[len(s.Faults)-1]; {
 	case last.Operation.IsZero():
 		return ""
 	case last.Kind.Before == op.Hold:
@@ -81,12 +81,12 @@ func (t *Scenario) Place() string {
 }
 
 // isRace reports whether t interleaves two processes.
-func (t *Scenario) isRace() bool {
-	return slices.ContainsFunc(t.Faults, func(f fault.Fault) bool { return f.Kind.IsRace() })
+func (s *Scenario) isRace() bool {
+	return slices.ContainsFunc(s.Faults, func(f fault.Fault) bool { return f.Kind.IsRace() })
 }
 
 // Name returns that of the subtest.
-func (t *Scenario) Name() string { return t.Subject + "/" + t.Label() }
+func (s *Scenario) Name() string { return s.Subject + "/" + s.Label() }
 
 // A planner lists the trials for one question.
 type planner struct {
@@ -95,45 +95,45 @@ type planner struct {
 }
 
 // Scenarios returns the trials that can be played, and notes about what they leave out.
-func Scenarios(q Method, ref *FaultFreeRun) (scenarios []*Scenario, notes []string) {
-	switch p := (planner{ref, q}); {
-	case q == Messages && ref.AcksEarly: // a crash shows the harm of that, and the others can only doubt
+func Scenarios(method Method, run *FaultFreeRun) (scenarios []*Scenario, notes []string) {
+	switch p := (planner{run, method}); {
+	case method == Messages && run.AcksEarly: // a crash shows the harm of that, and the others can only doubt
 		scenarios = slices.Concat(p.faults(), p.duplicates(), p.races(), p.relayRaces(), p.production())
-	case q == Messages:
+	case method == Messages:
 		scenarios = slices.Concat(p.duplicates(), p.races(), p.faults(), p.relayRaces(), p.production())
-	case q == Requests:
+	case method == Requests:
 		scenarios = slices.Concat(p.faults(), p.relayRaces(), p.production())
-	case q == AnyOrder:
+	case method == AnyOrder:
 		scenarios = slices.Concat(p.orders(), p.races())
 	default:
-		scenarios = slices.Concat(p.latecomers(), p.races())
+		scenarios = slices.Concat(p.outOfOrderMessages(), p.races())
 	}
 	slices.SortStableFunc(scenarios, func(a, b *Scenario) int { return min(1, len(a.RepeatedKinds())) - min(1, len(b.RepeatedKinds())) })
-	for i := range ref.Works {
-		if twin := ref.twinOf(i); twin < i && (q == Messages || q == Requests) {
-			notes = append(notes, fmt.Sprintf("%s is handled just as %s is, which gets the faults for both", q.NameOf(i), q.NameOf(twin)))
+	for i := range run.Works {
+		if equivalent := run.firstEquivalentOf(i); equivalent < i && (method == Messages || method == Requests) {
+			notes = append(notes, fmt.Sprintf("%s is handled just as %s is, which gets the faults for both", method.NameOf(i), method.NameOf(equivalent)))
 		}
 	}
-	if ref.LacksSignals && (q == Messages || q == Requests) {
+	if run.LacksSignals && (method == Messages || method == Requests) {
 		notes = append(notes, "this system has no SIGTERM, so that no shutdown is tried")
 	}
-	if ref.AcksEarly && len(ref.Works) > 1 && (q == Messages || q == Requests) {
+	if run.AcksEarly && len(run.Works) > 1 && (method == Messages || method == Requests) {
 		notes = append(notes, "no backlog, shutdown or cut connection is tried, since those need an acknowledgement after the work")
 	}
 	var leftOut []string
 	note := ""
-	scenarios = slices.DeleteFunc(scenarios, func(t *Scenario) bool {
+	scenarios = slices.DeleteFunc(scenarios, func(s *Scenario) bool {
 		switch {
-		case !t.isRace():
+		case !s.isRace():
 			return false
-		case ref.FixedPort != 0:
-			note = fmt.Sprintf("the program has the fixed port %d, so that one process runs at a time. To avoid that, take its address from Process.Addr before Run", ref.FixedPort)
-		case ref.AcksEarly && t.Script != RelayRace:
+		case run.FixedPort != 0:
+			note = fmt.Sprintf("the program has the fixed port %d, so that one process runs at a time. To avoid that, take its address from Process.Addr before Run", run.FixedPort)
+		case run.AcksEarly && s.Script != RelayRace:
 			note = "the program acknowledges before its work or not at all, so that nothing shows when a replica is done"
 		default:
 			return false
 		}
-		leftOut = append(leftOut, strconv.Quote(t.Kind.Name))
+		leftOut = append(leftOut, strconv.Quote(s.Kind.Name))
 		return true
 	})
 	if slices.Sort(leftOut); leftOut != nil {
@@ -147,21 +147,21 @@ func Scenarios(q Method, ref *FaultFreeRun) (scenarios []*Scenario, notes []stri
 // paused before its commit, since a condition such as WHERE NOT EXISTS does not see what is uncommitted.
 //
 // If the process holds a lock that it would delete without asking whose it is, so would another replica. The race is then also tried without that lock.
-func paused(t Scenario, operations []op.Operation) (scenarios []*Scenario) {
+func withPauses(s Scenario, operations []op.Operation) (scenarios []*Scenario) {
 	add := func(kind *fault.Kind, o op.Operation) *Scenario {
-		t := t
-		t.Faults = []fault.Fault{{Kind: kind, Message: t.Messages[0], Operation: o.ID()}}
-		scenarios = append(scenarios, &t)
-		return &t
+		s := s
+		s.Faults = []fault.Fault{{Kind: kind, Message: s.Messages[0], Operation: o.ID()}}
+		scenarios = append(scenarios, &s)
+		return &s
 	}
 	hasBegun := false
-	for _, o := range targets(operations) {
+	for _, o := range faultTargets(operations) {
 		if hasBegun && o.Kind != op.Poll && o.Kind != op.HTTPResponse { // the next step follows that at once
 			add(fault.Pause, o)
 			if lock := ownerlessLockAt(o, operations); lock != "" {
-				lapse := add(fault.ExpiredLock, o)
-				lapse.Kind, lapse.Repeats, lapse.Faults[0].Lock = fault.ExpiredLock, []*fault.Kind{t.Kind}, lock
-				lapse.When += ", and a third deletes their lock, which has no owner"
+				expired := add(fault.ExpiredLock, o)
+				expired.Kind, expired.Repeats, expired.Faults[0].Lock = fault.ExpiredLock, []*fault.Kind{s.Kind}, lock
+				expired.When += ", and a third deletes their lock, which has no owner"
 			}
 		}
 		if o.Autocommits && !o.IsAtomic {
@@ -199,7 +199,7 @@ func (p planner) duplicates() (scenarios []*Scenario) {
 		}
 		if len(p.handlerOf(i)) > 0 {
 			race := Scenario{Kind: fault.DuplicateRace, Subject: name, When: "two replicas get " + name + " at once", Script: Race, Messages: []int{i, i}}
-			scenarios = append(scenarios, paused(race, w.Handler)...)
+			scenarios = append(scenarios, withPauses(race, w.Handler)...)
 		}
 	}
 	return scenarios
@@ -212,7 +212,7 @@ func (p planner) races() (scenarios []*Scenario) {
 			continue
 		}
 		for _, pair := range [][]int{{j - 1, j}, {j, j - 1}} {
-			scenarios = append(scenarios, paused(Scenario{
+			scenarios = append(scenarios, withPauses(Scenario{
 				Kind: fault.Race, Subject: fmt.Sprintf("messages %d and %d", pair[0]+1, pair[1]+1),
 				When: fmt.Sprintf("two replicas get messages %d and %d at once", j, j+1), Script: Race, Messages: pair, Swap: j,
 			}, p.Works[pair[0]].Handler)...)
@@ -224,70 +224,70 @@ func (p planner) races() (scenarios []*Scenario) {
 // faults gives each step the rows of the table that fit it.
 func (p planner) faults() (scenarios []*Scenario) {
 	for i := range p.Works {
-		scenarios = slices.Concat(scenarios, p.faultsAt(i, targets(p.handlerOf(i)), false), p.faultsAt(i, p.relayOf(i), true))
+		scenarios = slices.Concat(scenarios, p.faultsAt(i, faultTargets(p.handlerOf(i)), false), p.faultsAt(i, p.relayOf(i), true))
 		for _, ack := range p.lostAcks(i) {
 			when := "the process crashes before its " + ack.String()
 			if ack == op.Acknowledgement.First() {
 				when = "the process crashes before it acknowledges " + p.NameOf(i)
 			}
-			scenarios = append(scenarios, p.faulty(i, fault.Crash, ack, when))
+			scenarios = append(scenarios, p.withFault(i, fault.Crash, ack, when))
 		}
-		scenarios = slices.Concat(scenarios, p.overtakings(i), p.twinFaults(i))
+		scenarios = slices.Concat(scenarios, p.overlappingMessages(i), p.leftoverStateFaults(i))
 	}
 	return scenarios
 }
 
 // faultsAt returns the trials for the steps of the handler or the relay. In a program, they get one outage of each server.
 func (p planner) faultsAt(i int, operations []op.Operation, isRelay bool) (scenarios []*Scenario) {
-	hasOutage, hasLostTx := map[string]bool{}, false
+	hasOutage, hasOutageInTx := map[string]bool{}, false
 	for _, o := range operations {
 		byKind := map[*fault.Kind]*Scenario{}
 		for _, kind := range fault.Table {
 			if kind.Fits == nil || !kind.Fits(o) {
 				continue
 			}
-			t := p.faulty(i, kind, o.ID(), fmt.Sprintf(kind.When, o.ID(), o.Server))
+			s := p.withFault(i, kind, o.ID(), fmt.Sprintf(kind.When, o.ID(), o.Server))
 			switch {
 			case kind.Then == fault.KeepFailing && hasOutage[o.Server]:
 				continue
 			case kind.IsAmbiguous() && o.Kind == op.Publish && isRelay && !p.IsProgram:
 				continue // the next round of a function repeats it, as after a crash at the next step
 			case kind.Then == fault.KeepFailing && p.IsProgram:
-				t.IsLong, hasOutage[o.Server] = true, true
-			case kind.Then == fault.KeepFailing && o.Kind == op.Write && !o.Autocommits && !hasLostTx: // its error is another than that of a failure
-				hasLostTx = true
+				s.IsLong, hasOutage[o.Server] = true, true
+			case kind.Then == fault.KeepFailing && o.Kind == op.Write && !o.Autocommits && !hasOutageInTx: // its error is another than that of a failure
+				hasOutageInTx = true
 			case kind.Then == fault.KeepFailing:
-				t.Shorter = byKind[kind.Prolongs]
+				s.Shorter = byKind[kind.Prolongs]
 			}
-			scenarios, byKind[kind] = append(scenarios, t), t
+			scenarios, byKind[kind] = append(scenarios, s), s
 		}
 	}
 	return scenarios
 }
 
-func (p planner) faulty(i int, kind *fault.Kind, at op.ID, when string) *Scenario {
-	t := &Scenario{Kind: kind, Subject: p.NameOf(i), When: when, Script: Redeliver, Messages: []int{i}, Faults: []fault.Fault{{Kind: kind, Message: i, Operation: at}}}
+func (p planner) withFault(i int, kind *fault.Kind, at op.ID, when string) *Scenario {
+	s := &Scenario{Kind: kind, Subject: p.NameOf(i), When: when, Script: Redeliver, Messages: []int{i}, Faults: []fault.Fault{{Kind: kind, Message: i, Operation: at}}}
 	if p.Method == Requests {
-		t.Script = Request
+		s.Script = Request
 	}
-	return t
+	return s
 }
 
 // twinFaults gives the first twin of a message those faults in which it matters that the other has left something.
 // After a crash, the next process starts beside that, and has forgotten it. A failed write that no transaction covers leaves an old value, and not none.
-func (p planner) twinFaults(i int) (scenarios []*Scenario) {
-	if p.twinOf(i) != i-1 {
+func (p planner) leftoverStateFaults(i int) (scenarios []*Scenario) {
+	if p.firstEquivalentOf(i) != i-1 {
 		return nil
 	}
-	operations := targets(p.Works[i].Handler)
+	operations := faultTargets(p.Works[i].Handler)
 	if at := slices.IndexFunc(operations, fault.Crash.Fits); at >= 0 {
-		t := p.faulty(i, fault.Crash, operations[at].ID(), fmt.Sprintf("the process crashes as it begins with %s, and another starts beside what %s has left", p.NameOf(i), p.NameOf(i-1)))
-		t.Kind = fault.Restart
-		scenarios = append(scenarios, t)
+		s := p.withFault(i, fault.Crash, operations[at].ID(), fmt.Sprintf("the process crashes as it begins with %s, and another starts beside what %s has left", p.NameOf(i), p.NameOf(i-1)))
+		s.Kind = fault.Restart
+		scenarios = append(scenarios, s)
 	}
 	for _, o := range operations {
 		if o.Autocommits && o.IsAtomic && o.Lock == "" {
-			scenarios = append(scenarios, p.faulty(i, fault.Failure, o.ID(), fmt.Sprintf(fault.Failure.When, o.ID())))
+			scenarios = append(scenarios, p.withFault(i, fault.Failure, o.ID(), fmt.Sprintf(fault.Failure.When, o.ID())))
 		}
 	}
 	return scenarios
@@ -296,7 +296,7 @@ func (p planner) twinFaults(i int) (scenarios []*Scenario) {
 // lostAcks returns the acknowledgements for message i whose loss makes something come again, and is worth a run.
 func (p planner) lostAcks(i int) []op.ID {
 	switch w := p.Works[i]; {
-	case p.twinOf(i) < i:
+	case p.firstEquivalentOf(i) < i:
 		return nil
 	case p.Method == Requests && w.Delivery == nil: // nobody makes the request again
 		return slices.DeleteFunc(slices.Clone(w.Acks), func(ack op.ID) bool { return ack == op.Acknowledgement.First() })
@@ -306,7 +306,7 @@ func (p planner) lostAcks(i int) []op.ID {
 }
 
 // overtakings lets the next message come while a program is at work on message i, so that it has two in its hands.
-func (p planner) overtakings(i int) (scenarios []*Scenario) {
+func (p planner) overlappingMessages(i int) (scenarios []*Scenario) {
 	if !p.IsProgram || i+1 == len(p.Works) {
 		return nil
 	}
@@ -336,7 +336,7 @@ func (p planner) relayRaces() []*Scenario {
 		return nil
 	}
 	race := Scenario{Kind: fault.TwoRelays, Subject: p.NameOf(i), When: "the relays of two replicas run at once", Script: RelayRace, Messages: []int{i}}
-	return paused(race, p.Works[i].FirstRound)
+	return withPauses(race, p.Works[i].FirstRound)
 }
 
 // orders permutes the first two messages, the first three and so on, since a final state would hide the earlier ones.
@@ -366,7 +366,7 @@ func (p planner) orders() (scenarios []*Scenario) {
 }
 
 // latecomers holds back each message until after each later one.
-func (p planner) latecomers() (scenarios []*Scenario) {
+func (p planner) outOfOrderMessages() (scenarios []*Scenario) {
 	for newest := range p.Works {
 		for late := range newest {
 			scenarios = append(scenarios, &Scenario{
