@@ -13,7 +13,10 @@ import (
 // the shortest from there on. If the pauses suffice, the engine repeats the run while no other competes with it.
 
 // briefOutage is its length, and highestLimit the most deliveries that a run waits for.
-const briefOutage, maxDeliveryLimit = 10 * time.Second, 100
+const (
+	briefOutage      = 10 * time.Second
+	maxDeliveryLimit = 100
+)
 
 // deliveries follows a consumer from the first time that it sends a message back without a delay.
 type deliveries struct {
@@ -21,14 +24,19 @@ type deliveries struct {
 	requeues []time.Time
 	skipped  time.Duration
 	// limit is where the broker drops the message. attempts counts those that have failed up to the last requeue, and most those of one delivery.
-	limit, attempts, maxPerDelivery int
+	limit          int
+	attempts       int
+	maxPerDelivery int
 }
 
 func (d *deliveries) add(r op.Requeue, attempts int, now time.Time) {
 	if r.IsDelayed && d.requeues == nil {
 		return
 	}
-	d.limit, d.attempts, d.maxPerDelivery, d.skipped = r.Limit, attempts, max(d.maxPerDelivery, attempts-d.attempts), d.skipped+r.Skipped
+	d.limit = r.Limit
+	d.maxPerDelivery = max(d.maxPerDelivery, attempts-d.attempts)
+	d.attempts = attempts
+	d.skipped += r.Skipped
 	d.requeues = append(d.requeues, now.Add(d.skipped))
 }
 
@@ -41,7 +49,8 @@ func (d *deliveries) mayBeDropped() bool {
 func (d *deliveries) totalPause() (sum time.Duration) {
 	var pause time.Duration
 	for i := len(d.requeues) - 1; i > 0; i-- {
-		if measured := d.requeues[i].Sub(d.requeues[i-1]); i == len(d.requeues)-1 || measured < pause {
+		measured := d.requeues[i].Sub(d.requeues[i-1])
+		if isLatest := i == len(d.requeues)-1; isLatest || measured < pause {
 			pause = measured
 		}
 		sum += pause

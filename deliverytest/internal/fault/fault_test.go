@@ -37,7 +37,8 @@ func TestNames(t *testing.T) {
 	const (
 		anyFault   = "crash, failure, outage, deadlock, rate limit, lost answer"
 		redelivery = anyFault + ", duplicate, late duplicate, overtaking, duplicate race"
-		all        = "crash, no confirmation, failure, outage, deadlock, late answer, rate limit, lost answer, broker restart, no queue, " +
+		all        = "crash, no confirmation, failure, outage, deadlock, late answer, rate limit, lost answer, " +
+			"broker restart, no queue, " +
 			"duplicate, late duplicate, order, late, overtaking, duplicate race, race, two relays, expired lock, " +
 			"backlog, unreadable message, shutdown, restart, first start, cut connection, rebalance"
 	)
@@ -76,7 +77,8 @@ func TestTable(t *testing.T) {
 	}
 	for _, kind := range Table {
 		for _, o := range operations {
-			if fits := slices.ContainsFunc(want[kind.Name], func(w op.Operation) bool { return w.Name == o.Name }); (kind.Fits != nil && kind.Fits(o)) != fits {
+			fits := slices.ContainsFunc(want[kind.Name], func(w op.Operation) bool { return w.Name == o.Name })
+			if (kind.Fits != nil && kind.Fits(o)) != fits {
 				t.Errorf("%s fits %s: want %v", kind.Name, o.Name, fits)
 			}
 		}
@@ -84,7 +86,15 @@ func TestTable(t *testing.T) {
 }
 
 func TestMeet(t *testing.T) {
-	words := map[string]string{"": "ok", "FAILS": "fails", "FAILS, and its session ends": "ends", AmbiguousFailure.Remark: "ambiguous", Crash.Remark: "crash", NoConfirmation.Remark: "lost", Pause.Remark: "paused"}
+	words := map[string]string{
+		"":                            "ok",
+		"FAILS":                       "fails",
+		"FAILS, and its session ends": "ends",
+		AmbiguousFailure.Remark:       "ambiguous",
+		Crash.Remark:                  "crash",
+		NoConfirmation.Remark:         "lost",
+		Pause.Remark:                  "paused",
+	}
 	for _, test := range []struct {
 		name       string
 		faults     []Fault
@@ -93,28 +103,105 @@ func TestMeet(t *testing.T) {
 		want string
 	}{
 		{"no fault", nil, []op.Operation{insert, ack}, "ok ok"},
-		{"another message", []Fault{{Kind: Crash, Message: 1, Operation: optest.ID("INSERT a")}}, []op.Operation{insert}, "ok"},
-		{"a repeated operation", []Fault{{Kind: Crash, Operation: optest.ID("INSERT a (2)")}}, []op.Operation{insert, insert}, "ok crash injected"},
-		{"a pause", []Fault{{Kind: Pause, Operation: optest.ID("INSERT a")}}, []op.Operation{insert, update}, "paused ok"},
-		{"a retry", []Fault{{Kind: Failure, Operation: optest.ID("INSERT a")}}, []op.Operation{insert, insert, ack}, "fails ok ok injected later-operation"},
-		{"an ignored error", []Fault{{Kind: Failure, Operation: optest.ID("INSERT a")}}, []op.Operation{insert, publish, ack}, "fails ok ok injected swallowed"},
-		{"an ignored ambiguous failure", []Fault{{Kind: AmbiguousFailure, Operation: optest.ID("INSERT a")}}, []op.Operation{insert, ack}, "ambiguous ok injected swallowed"},
-		{"a loss is no error", []Fault{{Kind: NoConfirmation, Operation: optest.ID("publish u")}}, []op.Operation{unconfirmed, ack}, "lost ok injected"},
-		{"the error of a relay", []Fault{{Kind: Failure, Operation: optest.ID("publish t")}}, []op.Operation{poll, publish, ack}, "ok fails ok injected relay"},
-		{"an outage of one server", []Fault{{Kind: Outage, Operation: optest.ID("INSERT a")}}, []op.Operation{insert, publish, update}, "ends ok fails injected later-operation down"},
-		{"the end of an outage", []Fault{{Kind: Outage, Operation: optest.ID("INSERT a")}}, []op.Operation{insert, update, insert, insert, insert}, "ends fails fails fails ok injected later-operation"},
-		{"a fallback relay", []Fault{{Kind: Failure, Operation: optest.ID("publish t")}, {Kind: Crash, Operation: optest.ID("publish t (2)")}}, []op.Operation{publish, insert, publish}, "fails ok crash injected"},
-		{"a second fault waits for the first", []Fault{{Kind: Failure, Operation: optest.ID("publish t")}, {Kind: Crash, Operation: optest.ID("INSERT a")}}, []op.Operation{insert, publish}, "ok fails injected"},
-		{"a second fault during an outage", []Fault{{Kind: Outage, Operation: optest.ID("INSERT a")}, {Kind: Failure, Operation: optest.ID("publish t")}}, []op.Operation{insert, publish, update}, "ends fails fails injected down"},
-		{"another first operation", []Fault{{Kind: Failure, Operation: optest.ID("SELECT a"), IsAtFirst: true}}, []op.Operation{unconfirmed, insert, insert}, "ok fails ok injected later-operation"},
-		{"an outage without responses", []Fault{{Kind: Outage, Operation: optest.ID("publish t")}}, []op.Operation{publish, unconfirmed}, "fails lost injected later-operation down"},
+		{
+			"another message",
+			[]Fault{{Kind: Crash, Message: 1, Operation: optest.ID("INSERT a")}},
+			[]op.Operation{insert},
+			"ok",
+		},
+		{
+			"a repeated operation",
+			[]Fault{{Kind: Crash, Operation: optest.ID("INSERT a (2)")}},
+			[]op.Operation{insert, insert},
+			"ok crash injected",
+		},
+		{
+			"a pause",
+			[]Fault{{Kind: Pause, Operation: optest.ID("INSERT a")}},
+			[]op.Operation{insert, update},
+			"paused ok",
+		},
+		{
+			"a retry",
+			[]Fault{{Kind: Failure, Operation: optest.ID("INSERT a")}},
+			[]op.Operation{insert, insert, ack},
+			"fails ok ok injected later-operation",
+		},
+		{
+			"an ignored error",
+			[]Fault{{Kind: Failure, Operation: optest.ID("INSERT a")}},
+			[]op.Operation{insert, publish, ack},
+			"fails ok ok injected swallowed",
+		},
+		{
+			"an ignored ambiguous failure",
+			[]Fault{{Kind: AmbiguousFailure, Operation: optest.ID("INSERT a")}},
+			[]op.Operation{insert, ack},
+			"ambiguous ok injected swallowed",
+		},
+		{
+			"a loss is no error",
+			[]Fault{{Kind: NoConfirmation, Operation: optest.ID("publish u")}},
+			[]op.Operation{unconfirmed, ack},
+			"lost ok injected",
+		},
+		{
+			"the error of a relay",
+			[]Fault{{Kind: Failure, Operation: optest.ID("publish t")}},
+			[]op.Operation{poll, publish, ack},
+			"ok fails ok injected relay",
+		},
+		{
+			"an outage of one server",
+			[]Fault{{Kind: Outage, Operation: optest.ID("INSERT a")}},
+			[]op.Operation{insert, publish, update},
+			"ends ok fails injected later-operation down",
+		},
+		{
+			"the end of an outage",
+			[]Fault{{Kind: Outage, Operation: optest.ID("INSERT a")}},
+			[]op.Operation{insert, update, insert, insert, insert},
+			"ends fails fails fails ok injected later-operation",
+		},
+		{
+			"a fallback relay",
+			[]Fault{{Kind: Failure, Operation: optest.ID("publish t")}, {Kind: Crash, Operation: optest.ID("publish t (2)")}},
+			[]op.Operation{publish, insert, publish},
+			"fails ok crash injected",
+		},
+		{
+			"a second fault waits for the first",
+			[]Fault{{Kind: Failure, Operation: optest.ID("publish t")}, {Kind: Crash, Operation: optest.ID("INSERT a")}},
+			[]op.Operation{insert, publish},
+			"ok fails injected",
+		},
+		{
+			"a second fault during an outage",
+			[]Fault{{Kind: Outage, Operation: optest.ID("INSERT a")}, {Kind: Failure, Operation: optest.ID("publish t")}},
+			[]op.Operation{insert, publish, update},
+			"ends fails fails injected down",
+		},
+		{
+			"another first operation",
+			[]Fault{{Kind: Failure, Operation: optest.ID("SELECT a"), IsAtFirst: true}},
+			[]op.Operation{unconfirmed, insert, insert},
+			"ok fails ok injected later-operation",
+		},
+		{
+			"an outage without responses",
+			[]Fault{{Kind: Outage, Operation: optest.ID("publish t")}},
+			[]op.Operation{publish, unconfirmed},
+			"fails lost injected later-operation down",
+		},
 	} {
-		s, w := newState(3, test.faults...), op.NewWork(0, false)
+		s := newState(3, test.faults...)
+		w := op.NewWork(0, false)
 		var got []string
 		for _, o := range test.operations {
 			got = append(got, words[s.Meet(w, o, time.Time{}).Remark])
 		}
-		for i, isTrue := range []bool{s.IsInjected(), s.Last().HasLaterOperation, s.IsDown(), s.IsSwallowed(), s.Last().IsInRelay} {
+		facts := []bool{s.IsInjected(), s.Last().HasLaterOperation, s.IsDown(), s.IsSwallowed(), s.Last().IsInRelay}
+		for i, isTrue := range facts {
 			if isTrue {
 				got = append(got, []string{"injected", "later-operation", "down", "swallowed", "relay"}[i])
 			}
@@ -126,7 +213,9 @@ func TestMeet(t *testing.T) {
 }
 
 func TestOutageStaysInItsWork(t *testing.T) {
-	s, w, start := newState(9, Fault{Kind: Outage, Operation: optest.ID("INSERT a")}), op.NewWork(0, false), time.Unix(100, 0)
+	s := newState(9, Fault{Kind: Outage, Operation: optest.ID("INSERT a")})
+	w := op.NewWork(0, false)
+	start := time.Unix(100, 0)
 	for _, seconds := range []time.Duration{0, 1, 5, 7} {
 		s.Meet(w, insert, start.Add(seconds*time.Second))
 	}
@@ -142,7 +231,8 @@ func TestOutageReachesDeliveryLimit(t *testing.T) {
 		name  string
 		pause func(attempt int) time.Duration
 		// The consumer sends its message back after each of the first requeues attempts.
-		requeues, limit int
+		requeues int
+		limit    int
 		// attempts is the length of the outage. One that is past the limit has lost the message.
 		attempts   int
 		endsByTime bool
@@ -157,7 +247,9 @@ func TestOutageReachesDeliveryLimit(t *testing.T) {
 		{"no limit", constant(ms), 99, 0, 3, false},
 		{"high limit", constant(ms), 99, 1 << 30, 3, false},
 	} {
-		s, w, now := newState(3, Fault{Kind: Outage, Operation: optest.ID("INSERT a")}), op.NewWork(0, false), time.Unix(100, 0)
+		s := newState(3, Fault{Kind: Outage, Operation: optest.ID("INSERT a")})
+		w := op.NewWork(0, false)
+		now := time.Unix(100, 0)
 		for effect := s.Meet(w, insert, now); effect.GivesError(); effect = s.Meet(w, insert, now) {
 			if s.Failures() <= test.requeues {
 				s.Requeued(op.Requeue{Limit: test.limit}, now)
@@ -165,14 +257,17 @@ func TestOutageReachesDeliveryLimit(t *testing.T) {
 			now = now.Add(test.pause(s.Failures()))
 		}
 		if s.Failures() != test.attempts || s.HasEndedByTime() != test.endsByTime {
-			t.Errorf("%s: it lasts for %d attempts, and HasEndedByTime is %v", test.name, s.Failures(), s.HasEndedByTime())
+			t.Errorf("%s: it lasts for %d attempts, and HasEndedByTime is %v",
+				test.name, s.Failures(), s.HasEndedByTime())
 		}
 	}
 }
 
 func TestOutageOutlastsRetriesInEachDelivery(t *testing.T) {
 	const tries, limit = 5, 10
-	s, w, now := newState(tries+1, Fault{Kind: Outage, Operation: optest.ID("INSERT a")}), op.NewWork(0, false), time.Unix(100, 0)
+	s := newState(tries+1, Fault{Kind: Outage, Operation: optest.ID("INSERT a")})
+	w := op.NewWork(0, false)
+	now := time.Unix(100, 0)
 	for effect := s.Meet(w, insert, now); effect.GivesError(); effect = s.Meet(w, insert, now) {
 		if s.Failures()%tries == 0 {
 			s.Requeued(op.Requeue{Limit: limit}, now)
@@ -184,19 +279,27 @@ func TestOutageOutlastsRetriesInEachDelivery(t *testing.T) {
 }
 
 func TestMeetPoll(t *testing.T) {
-	s, w := newState(3, Fault{Kind: Failure, Operation: poll.Name.First()}), op.NewWork(0, false)
-	if got := []op.Verdict{s.MeetPoll(w, optest.Name("poll other")).Before, s.MeetPoll(w, poll.Name).Before, s.MeetPoll(w, poll.Name).Before}; !slices.Equal(got, []op.Verdict{op.Pass, op.Fail, op.Pass}) {
+	s := newState(3, Fault{Kind: Failure, Operation: poll.Name.First()})
+	w := op.NewWork(0, false)
+	got := []op.Verdict{
+		s.MeetPoll(w, optest.Name("poll other")).Before,
+		s.MeetPoll(w, poll.Name).Before,
+		s.MeetPoll(w, poll.Name).Before,
+	}
+	if !slices.Equal(got, []op.Verdict{op.Pass, op.Fail, op.Pass}) {
 		t.Errorf("got %v", got)
 	}
 }
 
 func TestMeetReturn(t *testing.T) {
-	s, w := newState(3, Fault{Kind: Crash, Operation: op.Acknowledgement.First()}), op.NewWork(0, false)
+	s := newState(3, Fault{Kind: Crash, Operation: op.Acknowledgement.First()})
+	w := op.NewWork(0, false)
 	if !s.MeetReturn(w) || s.MeetReturn(w) {
 		t.Error("only the first return should crash")
 	}
 	s = newState(3, Fault{Kind: Failure, Operation: insert.Name.First()})
-	if s.Meet(w, insert, time.Time{}); s.MeetReturn(w) || !s.IsSwallowed() {
+	s.Meet(w, insert, time.Time{})
+	if s.MeetReturn(w) || !s.IsSwallowed() {
 		t.Error("nil after an error should count as swallowed")
 	}
 }

@@ -146,7 +146,8 @@ func (f *Injection) endIfDue(attempts int) {
 	d := &f.deliveries
 	failures := f.failures.Max()
 	switch {
-	case failures < attempts: // a bounded retry may still give up
+	case failures < attempts:
+		// The outage goes on, because a bounded retry may still give up.
 	case !d.mayBeDropped(): // the broker will not drop the message, or has dropped it
 		f.Phase = Over
 	case failures-d.attempts >= max(d.maxPerDelivery+1, attempts-1): // the consumer now retries in place, or lets the broker wait

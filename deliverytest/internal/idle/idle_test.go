@@ -33,7 +33,8 @@ func startLearning(t *testing.T, backgroundQueries ...string) *process {
 	p := start(t, new(Profile), FaultFree)
 	p.watch.Learn(p.now, func() {})
 	p.execute("SELECT version", 1)
-	p.Phase, p.watch.Learner.IsIdle = Idle, true
+	p.Phase = Idle
+	p.watch.Learner.IsIdle = true
 	for range 2 {
 		for _, name := range backgroundQueries {
 			p.execute(name, 0)
@@ -59,13 +60,17 @@ func relayProfile(t *testing.T) *Profile {
 func (p *process) sleep(d time.Duration) { p.now = p.now.Add(d) }
 
 func (p *process) startWork() {
-	p.Phase, p.Work = Working, op.NewWork(0, false)
+	p.Phase = Working
+	p.Work = op.NewWork(0, false)
 	p.Advances(p.now)
 }
 
 func (p *process) send(name string) Request {
 	verb, _, _ := strings.Cut(name, " ")
-	kinds := map[string]op.Kind{"SELECT": op.Query, "INSERT": op.Write, "UPDATE": op.Write, "BEGIN": op.Begin, "COMMIT": op.Commit, "publish": op.Publish}
+	kinds := map[string]op.Kind{
+		"SELECT": op.Query, "INSERT": op.Write, "UPDATE": op.Write,
+		"BEGIN": op.Begin, "COMMIT": op.Commit, "publish": op.Publish,
+	}
 	return p.Sends(op.Operation{Kind: kinds[verb], Name: optest.Name(name), Text: name, Shape: name}, p.now)
 }
 
@@ -87,7 +92,8 @@ func (p *process) wantAwaited(want string) {
 func (p *process) becomeIdle() {
 	p.Helper()
 	p.wantAwaited("")
-	if p.sleep(p.Quiet()); !p.BecomesIdle(p.Events, p.Quiet(), p.now) {
+	p.sleep(p.Quiet())
+	if !p.BecomesIdle(p.Events, p.Quiet(), p.now) {
 		p.Error("it is not idle")
 	}
 	p.Phase = Idle
@@ -98,11 +104,13 @@ func (p *process) becomeIdle() {
 func TestOperationInProgress(t *testing.T) {
 	p := start(t, new(Profile), WithFault)
 	p.startWork()
-	event, req := p.Events, p.send(insert)
+	event := p.Events
+	req := p.send(insert)
 	if p.BecomesIdle(event, 0, p.now) {
 		t.Error("it is idle during an operation")
 	}
-	if p.Receives(req, op.Response{}, p.now); p.BecomesIdle(event, 0, p.now) {
+	p.Receives(req, op.Response{}, p.now)
+	if p.BecomesIdle(event, 0, p.now) {
 		t.Error("it is idle, although it has acted since it was asked")
 	}
 	p.becomeIdle()
@@ -165,20 +173,33 @@ func TestQuiet(t *testing.T) {
 		{name: "by default"},
 		{name: "in a fault-free run", watch: Watch{Mode: FaultFree}, want: Reaction},
 		{name: "before the fault", fault: fault.Crash, want: timeout / 4},
-		{name: "before the fault, with a stranded row", watch: Watch{IsStranded: true}, fault: fault.Crash, want: timeout},
+		{
+			name:  "before the fault, with a stranded row",
+			watch: Watch{IsStranded: true},
+			fault: fault.Crash,
+			want:  timeout,
+		},
 		{name: "before the fault of a later message", fault: fault.Crash, message: 1, want: Reaction},
 		{name: "with work from memory", lag: time.Second, want: 2*time.Second + Reaction},
 		{name: "after an early acknowledgement", watch: Watch{IsUnacknowledged: true}, want: timeout / 10},
-		{name: "after an early acknowledgement, in a replay", watch: Watch{IsUnacknowledged: true, Mode: Replay}, want: Reaction},
+		{
+			name:  "after an early acknowledgement, in a replay",
+			watch: Watch{IsUnacknowledged: true, Mode: Replay},
+			want:  Reaction,
+		},
 	} {
-		w, now := &test.watch, time.Unix(1000, 0)
-		w.Profile, w.Faults, w.Timeout = &Profile{lag: test.lag}, new(fault.State), timeout
+		now := time.Unix(1000, 0)
+		w := &test.watch
+		w.Profile = &Profile{lag: test.lag}
+		w.Faults = new(fault.State)
+		w.Timeout = timeout
 		if test.fault != nil {
 			w.Faults.Add(fault.Fault{Kind: test.fault, Message: test.message, Operation: optest.ID("a")})
 		}
 		p := w.NewTracker()
 		p.Work = op.NewWork(0, false)
-		if p.Acts(now); p.BecomesIdle(1, p.Quiet(), now.Add(test.want-1)) || !p.BecomesIdle(1, p.Quiet(), now.Add(test.want)) {
+		p.Acts(now)
+		if p.BecomesIdle(1, p.Quiet(), now.Add(test.want-1)) || !p.BecomesIdle(1, p.Quiet(), now.Add(test.want)) {
 			t.Errorf("%s: got %v, want %v", test.name, p.Quiet(), test.want)
 		}
 	}
@@ -187,7 +208,8 @@ func TestQuiet(t *testing.T) {
 func TestFollower(t *testing.T) {
 	p := start(t, relayProfile(t), WithFault)
 	p.startWork()
-	if p.AwaitedPoll(true, p.now) == "" || p.AwaitedPoll(true, p.now.Add(timeout)) != "" || p.AwaitedPoll(false, p.now.Add(timeout)) == "" {
+	later := p.now.Add(timeout)
+	if p.AwaitedPoll(true, p.now) == "" || p.AwaitedPoll(true, later) != "" || p.AwaitedPoll(false, later) == "" {
 		t.Error("only a replica that has waited long for a lock may skip its poll")
 	}
 }
@@ -209,7 +231,8 @@ func TestOperationNames(t *testing.T) {
 	p.startWork()
 	do("BEGIN", poll, "COMMIT", "BEGIN", "SELECT new", mark, "publish t", "COMMIT")
 	// A publish has no session, as the statements of this test have none.
-	if got, want := strings.Join(got, ", "), "INSERT jobs, SELECT new, UPDATE jobs, publish t, COMMIT after publish t"; got != want {
+	const want = "INSERT jobs, SELECT new, UPDATE jobs, publish t, COMMIT after publish t"
+	if got := strings.Join(got, ", "); got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }
@@ -225,15 +248,18 @@ func TestRelayOrGauge(t *testing.T) {
 		p.execute(gauge, 1)
 	}
 	p.becomeIdle()
-	if profile := p.watch.Profile; !profile.IsRelay(poll) || profile.IsRelay(gauge) || !profile.IsPolled("jobs") || profile.IsPolled("statistics") || !profile.MayRelay() || len(profile.polls()) != 1 {
+	profile := p.watch.Profile
+	if !profile.IsRelay(poll) || profile.IsRelay(gauge) || !profile.IsPolled("jobs") ||
+		profile.IsPolled("statistics") || !profile.MayRelay() || len(profile.polls()) != 1 {
 		t.Errorf("got %+v", profile)
 	}
 }
 
 func TestPollsWithoutWork(t *testing.T) {
 	for _, test := range []struct {
-		usage              usage
-		isAwaited, isRelay bool
+		usage     usage
+		isAwaited bool
+		isRelay   bool
 	}{
 		{usage{name: optest.Name("SELECT a"), count: 2, period: time.Second}, true, false},
 		{usage{name: optest.Name("SELECT a"), count: 2, period: time.Minute}, false, false},
@@ -243,7 +269,8 @@ func TestPollsWithoutWork(t *testing.T) {
 		{usage{name: optest.Name("DELETE outbox"), count: 2, period: time.Second}, true, false},
 	} {
 		test.usage.role = background
-		if profile := (&Profile{shapes: map[string]usage{"": test.usage}}); profile.HasPoll() != test.isAwaited || profile.MayRelay() != test.isRelay {
+		profile := &Profile{shapes: map[string]usage{"": test.usage}}
+		if profile.HasPoll() != test.isAwaited || profile.MayRelay() != test.isRelay {
 			t.Errorf("%+v: got %v and %v", test.usage, profile.HasPoll(), profile.MayRelay())
 		}
 	}
@@ -260,8 +287,18 @@ func TestLateWork(t *testing.T) {
 		{name: "a read", late: []string{"SELECT other"}},
 		{name: "a publish from memory", late: []string{"publish t"}, want: "work that goes on from memory for 10.3s"},
 		{name: "a write from memory", late: []string{mark}, want: "work that goes on from memory for 10.3s"},
-		{name: "a slow loop", late: []string{poll, mark}, idle: poll, want: "the poll SELECT jobs, which comes every 10s"},
-		{name: "a slow loop on an outbox", late: []string{"SELECT outbox"}, idle: "SELECT outbox", want: "the poll SELECT outbox, which comes every 10s"},
+		{
+			name: "a slow loop",
+			late: []string{poll, mark},
+			idle: poll,
+			want: "the poll SELECT jobs, which comes every 10s",
+		},
+		{
+			name: "a slow loop on an outbox",
+			late: []string{"SELECT outbox"},
+			idle: "SELECT outbox",
+			want: "the poll SELECT outbox, which comes every 10s",
+		},
 	} {
 		p := startLearning(t)
 		p.startWork()
@@ -271,10 +308,13 @@ func TestLateWork(t *testing.T) {
 		for _, name := range test.late {
 			p.execute(name, 1)
 		}
-		got, l := "", p.watch.Learner
+		got := ""
+		l := p.watch.Learner
 		if l.Late != nil {
-			window, since := l.Window(p.now), p.now
-			if p.sleep(10 * time.Second); test.idle != "" {
+			window := l.Window(p.now)
+			since := p.now
+			p.sleep(10 * time.Second)
+			if test.idle != "" {
 				p.execute(test.idle, 0)
 			}
 			got = l.Conclude(window, since).String()
@@ -294,7 +334,8 @@ func TestSkippedLoop(t *testing.T) {
 	p.sleep(5 * time.Second)
 	p.startWork()
 	p.becomeIdle()
-	if p.execute(poll, 1); l.Late == nil || l.Window(p.now) != 0 {
+	p.execute(poll, 1)
+	if l.Late == nil || l.Window(p.now) != 0 {
 		t.Fatalf("the late work is %+v", l.Late)
 	}
 	if got, want := l.Conclude(0, p.now).String(), "the poll SELECT jobs, which comes every 5s"; got != want {
@@ -305,14 +346,17 @@ func TestSkippedLoop(t *testing.T) {
 func TestLoopThatStartsLate(t *testing.T) {
 	for _, isAcknowledged := range []bool{true, false} { // before that, its handler may be waiting for something
 		p := startLearning(t)
-		if p.startWork(); isAcknowledged {
+		p.startWork()
+		if isAcknowledged {
 			p.Work.Add(op.Operation{Kind: op.Ack, Name: op.Acknowledgement})
 		}
 		for range 4 {
 			p.execute(poll, 0)
 			p.sleep(time.Second)
 		}
-		if l := p.watch.Learner; (l.Late != nil) != isAcknowledged || isAcknowledged && len(l.Conclude(l.Window(p.now), p.now).BackgroundQueries()) != 1 {
+		l := p.watch.Learner
+		if (l.Late != nil) != isAcknowledged ||
+			isAcknowledged && len(l.Conclude(l.Window(p.now), p.now).BackgroundQueries()) != 1 {
 			t.Errorf("acknowledged %v: got %+v", isAcknowledged, l)
 		}
 	}
@@ -322,7 +366,8 @@ func TestAdoptPolls(t *testing.T) {
 	p := start(t, new(Profile), FaultFree)
 	p.watch.Learn(p.now, nil)
 	for i, want := range []bool{false, false, true} {
-		if p.execute(poll, 0); p.watch.Learner.AdoptPolls() != want || p.watch.HasPoll() != want {
+		p.execute(poll, 0)
+		if p.watch.Learner.AdoptPolls() != want || p.watch.HasPoll() != want {
 			t.Errorf("after round %d, want %v", i+1, want)
 		}
 		p.sleep(2 * Settling)
@@ -334,12 +379,14 @@ func TestHangTime(t *testing.T) {
 	p.startWork()
 	p.Acknowledges(p.now.Add(4 * time.Second))
 	w := p.watch
-	for kind, want := range map[op.Kind]time.Duration{op.Ack: 0, op.Publish: 6 * time.Second, op.Write: 6*time.Second + Reaction} {
+	wants := map[op.Kind]time.Duration{op.Ack: 0, op.Publish: 6 * time.Second, op.Write: 6*time.Second + Reaction}
+	for kind, want := range wants {
 		if got := w.HangTime(fault.Crash.Hang, op.Operation{Kind: kind}); got != want {
 			t.Errorf("kind %d: got %v, want %v", kind, got, want)
 		}
 	}
-	if w.HangTime(fault.Delay.Hang, op.Operation{Kind: op.Publish}) != Reaction || w.String() != "an acknowledgement that takes up to 4s" {
+	if w.HangTime(fault.Delay.Hang, op.Operation{Kind: op.Publish}) != Reaction ||
+		w.String() != "an acknowledgement that takes up to 4s" {
 		t.Errorf("got %v for a delay, and %q", w.HangTime(fault.Delay.Hang, op.Operation{}), w)
 	}
 }
@@ -379,13 +426,15 @@ func TestUnknownLoop(t *testing.T) {
 	} {
 		before := p.Events
 		p.sleep(2 * time.Second)
-		if p.execute(round.name, round.rows); (p.Events > before) != round.isEvent {
+		p.execute(round.name, round.rows)
+		if (p.Events > before) != round.isEvent {
 			t.Errorf("round %d counts as an event: %v", i, !round.isEvent)
 		}
 	}
 	p = startLearning(t)
 	p.startWork()
-	if p.becomeIdle(); p.execute(flags, 1).IsWork {
+	p.becomeIdle()
+	if p.execute(flags, 1).IsWork {
 		t.Error("a statement between two messages is an operation of the first")
 	}
 }

@@ -47,7 +47,13 @@ type LateWork struct {
 // Learn makes w learn, from the lasting part of its habits on. onLate is called for the first late work.
 func (w *Watch) Learn(now time.Time, onLate func()) {
 	w.Profile = w.Lasting()
-	w.Learner = &Learner{Profile: w.Profile, onLate: onLate, began: now, startupNames: map[op.Name]bool{}, skipped: map[string]bool{}}
+	w.Learner = &Learner{
+		Profile:      w.Profile,
+		onLate:       onLate,
+		began:        now,
+		startupNames: map[op.Name]bool{},
+		skipped:      map[string]bool{},
+	}
 }
 
 // sees records a publish or a statement.
@@ -66,7 +72,8 @@ func (l *Learner) recordRequest(t *Tracker, o op.Operation, now time.Time) {
 	case u.count == 0, o.IsMigration:
 		l.lastNewShape = now
 		if t.Phase == Starting && u.count == 0 && (o.IsMigration || !l.startupNames[o.Name]) {
-			t.watch.Progress, l.startupNames[o.Name] = now, true
+			t.watch.Progress = now
+			l.startupNames[o.Name] = true
 		}
 	case now.Sub(l.lastNewShape) > 2*Settling && now.Sub(l.LastWork) > 2*Settling:
 		l.isRepeating = true
@@ -74,12 +81,15 @@ func (l *Learner) recordRequest(t *Tracker, o op.Operation, now time.Time) {
 	if !u.last.IsZero() && !o.IsMigration {
 		u.period = max(u.period, now.Sub(u.last))
 	}
-	u.name, u.last = o.Name, now
+	u.name = o.Name
+	u.last = now
 	u.count++
 	switch {
 	case u.role == background:
 	case l.IsIdle:
-		u.role, u.count, u.period = background, 1, 0 // its use at the start says nothing about its period
+		u.role = background
+		u.count = 1
+		u.period = 0 // its use at the start says nothing about its period
 	case t.Work == nil:
 		u.role = atStart
 	case t.Phase == Working:
@@ -94,7 +104,10 @@ func (l *Learner) recordRequest(t *Tracker, o op.Operation, now time.Time) {
 func (l *Learner) recordResponse(t *Tracker, o op.Operation, response op.Response, now time.Time) {
 	u := l.shapes[o.Shape]
 	if u.role == inWork && u.detectLateLoop(t, o, response, now) {
-		u.role, u.isSlowPoll, u.idleResponse, l.hasLateLoop = background, true, &response, true
+		u.role = background
+		u.isSlowPoll = true
+		u.idleResponse = &response
+		l.hasLateLoop = true
 		l.recordLateWork(o, now)
 	}
 	u.latestResponse = &response
@@ -124,9 +137,13 @@ func (l *Learner) recordResponse(t *Tracker, o op.Operation, response op.Respons
 // isLoop is told the answer to a step. It reports whether that goes on without an effect, long after the acknowledgement.
 // It then belongs to a loop that has started late, as on a busy machine.
 func (u *usage) detectLateLoop(t *Tracker, o op.Operation, response op.Response, now time.Time) bool {
-	isSame := u.latestResponse != nil && response.Rows == u.latestResponse.Rows && response.Digest == u.latestResponse.Digest && (response.Rows == 0 || o.Kind == op.Query)
-	if u.unchangedCount++; !isSame || t.Phase != Working || t.Work.Counts[op.Acknowledgement] == 0 {
-		u.unchangedCount, u.unchangedSince = 0, now
+	isSame := u.latestResponse != nil &&
+		response.Rows == u.latestResponse.Rows && response.Digest == u.latestResponse.Digest &&
+		(response.Rows == 0 || o.Kind == op.Query)
+	u.unchangedCount++
+	if !isSame || t.Phase != Working || t.Work.Counts[op.Acknowledgement] == 0 {
+		u.unchangedCount = 0
+		u.unchangedSince = now
 	}
 	return u.unchangedCount >= 2 && now.Sub(u.unchangedSince) > 2*ShortPeriod
 }
@@ -161,7 +178,8 @@ func (l *Learner) HasSettled(ready, now time.Time) bool {
 func (l *Learner) AdoptPolls() bool {
 	for shape, u := range l.shapes {
 		if l.isRepeating && u.count > 1 && u.period >= Settling {
-			u.role, u.isSlowPoll = background, true
+			u.role = background
+			u.isSlowPoll = true
 			l.shapes[shape] = u
 		}
 	}
@@ -194,7 +212,11 @@ func (l *Learner) Conclude(window time.Duration, since time.Time) *Profile {
 	hasLoop := window == 0 && l.hasSkippedLoop()
 	for shape, u := range l.shapes {
 		if u.role != background && window > 0 && u.last.After(since) {
-			u.role, u.isSlowPoll, u.period, u.idleResponse, hasLoop = background, true, min(u.period, window), u.latestResponse, true
+			u.role = background
+			u.isSlowPoll = true
+			u.period = min(u.period, window)
+			u.idleResponse = u.latestResponse
+			hasLoop = true
 			l.shapes[shape] = u
 		}
 	}

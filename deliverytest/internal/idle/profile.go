@@ -30,7 +30,8 @@ type usage struct {
 	last   time.Time
 	period time.Duration
 	// idle is its answer when there is nothing to do, and latest the last one. Both are nil before the first.
-	idleResponse, latestResponse *op.Response
+	idleResponse   *op.Response
+	latestResponse *op.Response
 	// hasCounted reports whether the number of its rows has changed. Otherwise their content tells whether there is work.
 	hasRowCountChanged bool
 	behavior           behavior
@@ -62,14 +63,19 @@ func (u usage) mayFindWork() bool {
 
 // showsWork reports whether a is another answer than the idle one.
 func (u usage) showsWork(response op.Response) bool {
-	return u.idleResponse != nil && (response.Rows > u.idleResponse.Rows || !u.hasRowCountChanged && response.Digest != u.idleResponse.Digest)
+	if u.idleResponse == nil {
+		return false
+	}
+	return response.Rows > u.idleResponse.Rows || !u.hasRowCountChanged && response.Digest != u.idleResponse.Digest
 }
 
 // whenIdle returns u after the program has come to rest.
 func (u usage) whenIdle() usage {
 	if u.behavior == changed {
-		if u.behavior = relay; u.showsWork(*u.latestResponse) {
+		if u.showsWork(*u.latestResponse) {
 			u.behavior = gauge
+		} else {
+			u.behavior = relay
 		}
 	}
 	return u
@@ -179,7 +185,8 @@ func (p *Profile) String() string {
 	var waits []string
 	for _, shape := range p.polls() {
 		if u := p.shapes[shape]; u.period > 2*ShortPeriod {
-			waits = append(waits, fmt.Sprintf("the poll %s, which comes every %v", u.name, u.period.Round(time.Second)))
+			period := u.period.Round(time.Second)
+			waits = append(waits, fmt.Sprintf("the poll %s, which comes every %v", u.name, period))
 		}
 	}
 	if p.AckDelay > 2*ShortPeriod {

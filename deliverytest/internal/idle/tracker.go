@@ -54,7 +54,11 @@ type transaction struct {
 }
 
 // A round counts how often a statement has come since an event of its process, and how often it has found nothing.
-type round struct{ event, count, empty int }
+type round struct {
+	event int
+	count int
+	empty int
+}
 
 // A repetition follows a statement that may belong to a loop which is too slow to have been learned.
 type repetition struct {
@@ -66,11 +70,19 @@ type repetition struct {
 
 // NewTracker returns the tracker for a process that is starting.
 func (w *Watch) NewTracker() *Tracker {
-	return &Tracker{watch: w, transactions: map[op.Session]transaction{}, rounds: map[string]round{}, unknown: map[string]repetition{}}
+	return &Tracker{
+		watch:        w,
+		transactions: map[op.Session]transaction{},
+		rounds:       map[string]round{},
+		unknown:      map[string]repetition{},
+	}
 }
 
 // Acts records that the process has done something that may lead to more.
-func (t *Tracker) Acts(now time.Time) { t.Events, t.Last = t.Events+1, now }
+func (t *Tracker) Acts(now time.Time) {
+	t.Events++
+	t.Last = now
+}
 
 // Advances also records that the run has got further.
 func (t *Tracker) Advances(now time.Time) {
@@ -89,8 +101,10 @@ func (t *Tracker) Acknowledges(now time.Time) {
 type Request struct {
 	op.Operation
 	// IsWork reports whether it belongs to the work of a program, IsBackground whether the program makes it anyway, and IsOfStart whether it does so as it starts.
-	IsWork, IsBackground, IsOfStart bool
-	event                           int
+	IsWork       bool
+	IsBackground bool
+	IsOfStart    bool
+	event        int
 }
 
 // PollName returns the name of a routine as a step.
@@ -107,11 +121,14 @@ func (t *Tracker) Sends(o op.Operation, now time.Time) Request {
 	if l := t.watch.Learner; l != nil && !o.IsTxControl() {
 		l.recordRequest(t, o, now)
 	}
-	switch role, last := t.watch.shapes[o.Shape].role, t.transactions[o.Session].lastOperation; {
+	role := t.watch.shapes[o.Shape].role
+	switch {
 	case o.Kind == op.Publish:
 		req.IsWork = true
 	case o.IsTxControl():
-		req.Name.After, req.IsWork = last, last != ""
+		last := t.transactions[o.Session].lastOperation
+		req.Name.After = last
+		req.IsWork = last != ""
 	case t.Work == nil, role == background, role == atStart:
 		req.IsBackground = role == background
 	case role == unseen && t.watch.Learner != nil && t.Phase == Idle && o.IsStatement(): // the learner notices if it is work
@@ -121,7 +138,8 @@ func (t *Tracker) Sends(o op.Operation, now time.Time) Request {
 	default: // after a restart, the message can come before Start has returned
 		req.IsWork = t.Phase != Starting || role == inWork
 	}
-	if req.IsOfStart = !req.IsWork && !req.IsBackground; req.IsWork {
+	req.IsOfStart = !req.IsWork && !req.IsBackground
+	if req.IsWork {
 		t.busy++
 	} else if !o.IsTxControl() {
 		current := t.roundOf(o.Shape)
@@ -140,10 +158,12 @@ func (t *Tracker) roundOf(shape string) round {
 
 // Receives is told the answer to any request. It reports whether that is a poll which has found work.
 func (t *Tracker) Receives(req Request, response op.Response, now time.Time) (hasFoundWork bool) {
-	if l := t.watch.Learner; l != nil && (req.IsStatement() || req.IsHTTP()) && !req.IsTxControl() && !response.HasFailed {
+	isDataStatement := req.IsStatement() && !req.IsTxControl()
+	if l := t.watch.Learner; l != nil && (isDataStatement || req.IsHTTP()) && !response.HasFailed {
 		l.recordResponse(t, req.Operation, response, now)
 	}
-	if t.watch.Learner == nil && (req.IsStatement() || req.Kind == op.HTTPRead) && !req.IsTxControl() && t.watch.shapes[req.Shape].role == unseen {
+	isUnseen := t.watch.shapes[req.Shape].role == unseen
+	if t.watch.Learner == nil && (isDataStatement || req.Kind == op.HTTPRead) && isUnseen {
 		t.followUnknown(req, response, now)
 	}
 	tx := t.transactions[req.Session]
@@ -158,12 +178,16 @@ func (t *Tracker) Receives(req Request, response op.Response, now time.Time) (ha
 		current.empty++
 		t.rounds[req.Shape] = current
 	case u.mayFindWork() && u.showsWork(response) && t.Work != nil:
-		tx.hasClaim, hasFoundWork = true, true
+		tx.hasClaim = true
+		hasFoundWork = true
 		if t.Work.Counts[req.PollName()] == 0 {
-			t.Work.Add(op.Operation{Kind: op.Poll, Server: req.Server, Name: req.PollName(), Text: req.Text, Shape: req.Shape})
+			t.Work.Add(op.Operation{
+				Kind: op.Poll, Server: req.Server, Name: req.PollName(), Text: req.Text, Shape: req.Shape,
+			})
 		}
 	}
-	if t.transactions[req.Session] = tx; !response.IsInTx {
+	t.transactions[req.Session] = tx
+	if !response.IsInTx {
 		delete(t.transactions, req.Session)
 	}
 	return hasFoundWork
@@ -172,15 +196,18 @@ func (t *Tracker) Receives(req Request, response op.Response, now time.Time) (ha
 func (t *Tracker) followUnknown(req Request, response op.Response, now time.Time) {
 	last := t.unknown[req.Shape]
 	hasNoEffect := !response.HasFailed && (response.Rows == 0 || req.Kind != op.Write && !req.Autocommits)
-	isIdleLoop := hasNoEffect && !last.at.IsZero() && response == last.response && (last.isIdleLoop || now.Sub(last.at) > ShortPeriod)
-	if t.unknown[req.Shape] = (repetition{response, now, isIdleLoop}); last.isIdleLoop && !isIdleLoop { // it has found work
+	isSame := !last.at.IsZero() && response == last.response
+	isIdleLoop := hasNoEffect && isSame && (last.isIdleLoop || now.Sub(last.at) > ShortPeriod)
+	t.unknown[req.Shape] = repetition{response, now, isIdleLoop}
+	if last.isIdleLoop && !isIdleLoop { // it has found work
 		t.Acts(now)
 	}
 }
 
 // MissesResponse records that the process may wait for an answer for the given time, with its message in its hands.
 func (t *Tracker) MissesResponse(delay time.Duration, now time.Time) {
-	t.watch.ResponseDelay, t.lastExpiry = delay, now.Add(delay)
+	t.watch.ResponseDelay = delay
+	t.lastExpiry = now.Add(delay)
 }
 
 // IsBusy reports whether a step is under way.
@@ -201,11 +228,13 @@ func (t *Tracker) HasClaim() bool {
 func (t *Tracker) AwaitedPoll(isBlocked bool, now time.Time) string {
 	if t.watch.HoldsRelay {
 		return ""
-	} else if t.HasClaim() {
+	}
+	if t.HasClaim() {
 		return "end the transaction in which its relay has found work"
 	}
+	w := t.watch
 	// A replica whose relay has a leader goes on asking for the lock, or waits for it.
-	w, isFollower := t.watch, isBlocked
+	isFollower := isBlocked
 	for shape := range t.rounds {
 		isFollower = isFollower || t.IsStandby && t.roundOf(shape).count > 2
 	}
@@ -232,8 +261,10 @@ func (t *Tracker) AwaitedPoll(isBlocked bool, now time.Time) string {
 // A poll may have taken its time or its snapshot before that step, and so miss a row. The row then shows
 // in the result. But if no result is known, or a fault waits for the relay, the first poll does not count.
 func (t *Tracker) hasShownNoWork(shape string) bool {
-	r, uncounted := t.roundOf(shape), 0
-	if isAwaited := t.watch.Mode == FaultFree || t.watch.Faults.Awaits(t.Work); isAwaited && !t.Work.HasPolled() {
+	r := t.roundOf(shape)
+	uncounted := 0
+	isAwaited := t.watch.Mode == FaultFree || t.watch.Faults.Awaits(t.Work)
+	if isAwaited && !t.Work.HasPolled() {
 		uncounted = 1
 	}
 	return r.empty > uncounted || r.count > uncounted+1
@@ -272,14 +303,21 @@ func (t *Tracker) BecomesIdle(event int, quiet time.Duration, now time.Time) boo
 // Hurry says how to cut short what a process may wait for after a fault, while it has not acknowledged a message:
 // by letting the broker's timeout expire, or by letting stored times age.
 func (t *Tracker) Hurry(now time.Time) (expire, shift bool) {
-	const silence, repeats = time.Second, 4
-	w, f := t.watch, t.watch.Faults
+	const (
+		silence = time.Second
+		repeats = 4
+	)
+	w := t.watch
+	f := w.Faults
 	if f.IsReached() && now.Sub(t.Last) > silence && now.Sub(t.lastExpiry) > silence {
-		expire, t.lastExpiry = true, now
+		expire = true
+		t.lastExpiry = now
 	}
 	// It may be trying again until the lease or the lock of an earlier delivery has ended.
-	if f.IsInjected() && w.shifted != t.Work && t.Work.Counts.Max() >= f.Failures()+repeats && now.Sub(w.Progress) > 2*silence {
-		shift, w.shifted = true, t.Work
+	if f.IsInjected() && w.shifted != t.Work &&
+		t.Work.Counts.Max() >= f.Failures()+repeats && now.Sub(w.Progress) > 2*silence {
+		shift = true
+		w.shifted = t.Work
 	}
 	return expire, shift
 }

@@ -30,9 +30,7 @@ type cause []*symptom
 // kindOf returns the check under which the named harm of f is reported: one that its trial repeats, if that shows the harm too.
 func (j *Judge) kindOf(f *failure, name string) *fault.Kind {
 	for _, kind := range f.RepeatedKinds() {
-		if slices.ContainsFunc(j.failed, func(other *failure) bool {
-			return other.Kind == kind && slices.ContainsFunc(other.wrongResults, func(w wrongResult) bool { return w.name == name })
-		}) {
+		if j.isShownBy(func(k *fault.Kind) bool { return k == kind }, name) {
 			return kind
 		}
 	}
@@ -41,16 +39,14 @@ func (j *Judge) kindOf(f *failure, name string) *fault.Kind {
 
 // familyOf returns the same name for the checks under which one bug does the same harm.
 func (j *Judge) faultGroupOf(f *failure, w wrongResult) string {
-	isShownBy := func(is func(*fault.Kind) bool, w wrongResult) bool {
-		return slices.ContainsFunc(j.failed, func(f *failure) bool {
-			return is(f.Kind) && slices.ContainsFunc(f.wrongResults, func(other wrongResult) bool { return other.name == w.name })
-		})
-	}
 	// The loser of a race does its work again, and so shows what a redelivery does. Any other harm of a race is a bug of its own.
 	kind := j.kindOf(f, w.name)
 	isRedelivery := kind.IsIn(fault.Redelivery)
-	hasOwnWrongResult := slices.ContainsFunc(f.wrongResults, func(w wrongResult) bool { return !isShownBy(isAnyFault, w) })
-	comesFromRepeatedWork := w.Kind == state.Extra || w.Kind == state.Duplicate || isShownBy(isPlainDuplicate, w) || isRedelivery && !hasOwnWrongResult
+	hasOwnWrongResult := slices.ContainsFunc(f.wrongResults, func(w wrongResult) bool {
+		return !j.isShownBy(isAnyFault, w.name)
+	})
+	comesFromRepeatedWork := w.Kind == state.Extra || w.Kind == state.Duplicate ||
+		j.isShownBy(isPlainDuplicate, w.name) || isRedelivery && !hasOwnWrongResult
 	switch {
 	case w.isLastUse, w.name == earlyAck:
 		return ""
@@ -60,15 +56,31 @@ func (j *Judge) faultGroupOf(f *failure, w wrongResult) string {
 	return kind.Name
 }
 
+func (j *Judge) isShownBy(is func(*fault.Kind) bool, name string) bool {
+	return slices.ContainsFunc(j.failed, func(f *failure) bool {
+		return is(f.Kind) && slices.ContainsFunc(f.wrongResults, func(w wrongResult) bool { return w.name == name })
+	})
+}
+
 func isAnyFault(k *fault.Kind) bool { return k.IsIn(fault.AnyFault) }
 
 func isPlainDuplicate(k *fault.Kind) bool { return k.IsPlainDuplicate }
 
 // A nature tells apart the symptoms of different bugs.
-type traits struct{ isDuplicate, isLastUse, isInconclusive, isShownByPlainDuplicate bool }
+type traits struct {
+	isDuplicate             bool
+	isLastUse               bool
+	isInconclusive          bool
+	isShownByPlainDuplicate bool
+}
 
 func (s *symptom) traits() traits {
-	return traits{s.Kind == state.Duplicate, s.isLastUse, s.isInconclusive(), slices.ContainsFunc(s.kinds, isPlainDuplicate)}
+	return traits{
+		isDuplicate:             s.Kind == state.Duplicate,
+		isLastUse:               s.isLastUse,
+		isInconclusive:          s.isInconclusive(),
+		isShownByPlainDuplicate: slices.ContainsFunc(s.kinds, isPlainDuplicate),
+	}
 }
 
 // class returns the narrowest names for the checks that show s.
@@ -105,10 +117,13 @@ func (j *Judge) shareCause(a, b *symptom) bool {
 	}
 	// Whether half a request shows as an extra row or as a missing one depends on its step.
 	isPartialRequest := func(s *symptom) bool {
-		return slices.ContainsFunc(s.failures, func(f *failure) bool { return len(f.Want) > 1 && j.Method == plan.Requests })
+		return slices.ContainsFunc(s.failures, func(f *failure) bool {
+			return len(f.Want) > 1 && j.Method == plan.Requests
+		})
 	}
 	inBoth := slices.ContainsFunc(a.failures, func(f *failure) bool { return slices.Contains(b.failures, f) })
-	return a.traits() == b.traits() && (inBoth || a.faultGroup == b.faultGroup && (isSwallowed(a) && isSwallowed(b) || isPartialRequest(a) && isPartialRequest(b)))
+	isSameBug := isSwallowed(a) && isSwallowed(b) || isPartialRequest(a) && isPartialRequest(b)
+	return a.traits() == b.traits() && (inBoth || a.faultGroup == b.faultGroup && isSameBug)
 }
 
 // Causes returns a report for each cause of the failures so far.
@@ -117,15 +132,20 @@ func (j *Judge) Causes() (reports []string) {
 	for _, f := range j.failed {
 		for _, w := range f.wrongResults {
 			faultGroup := j.faultGroupOf(f, w)
-			i := slices.IndexFunc(symptoms, func(s *symptom) bool { return s.name == w.name && s.faultGroup == faultGroup })
+			i := slices.IndexFunc(symptoms, func(s *symptom) bool {
+				return s.name == w.name && s.faultGroup == faultGroup
+			})
 			if i < 0 {
-				i, symptoms = len(symptoms), append(symptoms, &symptom{wrongResult: w, faultGroup: faultGroup})
+				i = len(symptoms)
+				symptoms = append(symptoms, &symptom{wrongResult: w, faultGroup: faultGroup})
 			}
-			symptoms[i].failures, symptoms[i].kinds = addNew(symptoms[i].failures, f), addNew(symptoms[i].kinds, j.kindOf(f, w.name))
+			symptoms[i].failures = addNew(symptoms[i].failures, f)
+			symptoms[i].kinds = addNew(symptoms[i].kinds, j.kindOf(f, w.name))
 		}
 	}
 	for len(symptoms) > 0 {
-		c, rest := cause{symptoms[0]}, symptoms[1:]
+		c := cause{symptoms[0]}
+		rest := symptoms[1:]
 		for i := 0; i < len(c); i++ {
 			rest = slices.DeleteFunc(rest, func(s *symptom) bool {
 				isShared := j.shareCause(c[i], s)
@@ -135,7 +155,8 @@ func (j *Judge) Causes() (reports []string) {
 				return isShared
 			})
 		}
-		reports, symptoms = append(reports, j.report(c)), rest
+		reports = append(reports, j.report(c))
+		symptoms = rest
 	}
 	return reports
 }
@@ -147,11 +168,17 @@ func (j *Judge) report(c cause) string {
 	scenarioCount := 0
 	for _, f := range j.failed {
 		own := slices.DeleteFunc(slices.Clone(f.wrongResults), func(w wrongResult) bool {
-			return !slices.ContainsFunc(c, func(s *symptom) bool { return s.name == w.name && slices.Contains(s.failures, f) })
+			return !slices.ContainsFunc(c, func(s *symptom) bool {
+				return s.name == w.name && slices.Contains(s.failures, f)
+			})
 		})
 		isRepetition := !slices.ContainsFunc(own, func(w wrongResult) bool { return j.kindOf(f, w.name) == f.Kind })
-		if scenarioCount += min(1, len(own)); len(own) > len(wrongResults) && (!isRepetition || shown == nil) {
-			shown, wrongResults = f, own
+		if len(own) > 0 {
+			scenarioCount++
+		}
+		if len(own) > len(wrongResults) && (!isRepetition || shown == nil) {
+			shown = f
+			wrongResults = own
 		}
 	}
 	lines := []string{describe(shown.Scenario, wrongResults, 10)}
@@ -161,7 +188,8 @@ func (j *Judge) report(c cause) string {
 	if shown.IsStranded {
 		lines = append(lines, "The relay has left a row unfinished. If a slower loop frees it, raise Timeout.")
 	}
-	lines = append(lines, "What happened (each letter is a process):", strings.TrimSuffix(shown.Trace.Located(j.Locate), "\n"))
+	trace := strings.TrimSuffix(shown.Trace.Located(j.Locate), "\n")
+	lines = append(lines, "What happened (each letter is a process):", trace)
 	if scenarioCount > 1 {
 		lines = append(lines, fmt.Sprintf("This cause fails %d scenarios.", scenarioCount))
 	}
@@ -172,7 +200,8 @@ func (j *Judge) report(c cause) string {
 // advice says how a test can tolerate c.
 func (c cause) advice() (lines []string) {
 	var clauses, ignorable []string
-	wrongResults, hasExtra := map[string][]string{}, false
+	wrongResults := map[string][]string{}
+	hasExtra := false
 	for _, s := range c {
 		switch name := fmt.Sprintf("%q", s.Pattern()); {
 		case s.name == string(TimedOut): // to accept that would hide whatever the run would have shown
@@ -180,26 +209,31 @@ func (c cause) advice() (lines []string) {
 		case s.isLastUse, s.IsHeader(), state.IsAttempts(s.Source, s.Field):
 			ignorable = addNew(ignorable, name)
 		}
-		clauses, wrongResults[s.faultNames()] = addNew(clauses, s.faultNames()), append(wrongResults[s.faultNames()], s.name)
-		hasExtra = hasExtra || s.Kind == state.Extra && len(s.failures[0].Faults) > 0 && !slices.Concat(s.failures[0].Want...).Writes(s.Source, "")
+		faultList := s.faultNames()
+		clauses = addNew(clauses, faultList)
+		wrongResults[faultList] = append(wrongResults[faultList], s.name)
+		first := s.failures[0]
+		if s.Kind == state.Extra && len(first.Faults) > 0 && !slices.Concat(first.Want...).Writes(s.Source, "") {
+			hasExtra = true
+		}
 	}
 	for i, faultList := range clauses {
 		clauses[i] += ": " + strings.Join(wrongResults[faultList], ", ")
 	}
-	switch what := strings.Join(clauses, "; "); {
+	what := strings.Join(clauses, "; ")
+	switch {
 	case what == "":
 		return nil
 	case c[0].isLastUse:
 		return []string{"If that only records a time of last use, add to Ignore: " + strings.Join(ignorable, ", ")}
 	case c[0].name == earlyAck:
 		what = earlyAck
-		fallthrough
-	default:
-		lines = []string{fmt.Sprintf("If this is intended: .Accept(%q, %q)", what, Placeholder)}
 	}
-	if len(ignorable) > 0 {
+	lines = []string{fmt.Sprintf("If this is intended: .Accept(%q, %q)", what, Placeholder)}
+	switch {
+	case len(ignorable) > 0:
 		return append(lines, "If it only describes an attempt, add to Ignore instead: "+strings.Join(ignorable, ", "))
-	} else if hasExtra {
+	case hasExtra:
 		return append(lines, "If what is extra is a dead letter or a log, list it in DeadLetters or Ignore.")
 	}
 	return lines

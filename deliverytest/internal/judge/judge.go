@@ -11,7 +11,11 @@ import (
 )
 
 // An Acceptance is a known failure that a test tolerates. At is the position of the call that says so.
-type Acceptance struct{ What, Reason, At string }
+type Acceptance struct {
+	What   string
+	Reason string
+	At     string
+}
 
 // Placeholder stands for the reason in a suggested acceptance.
 const Placeholder = "REASON"
@@ -26,7 +30,8 @@ type Judge struct {
 	Locate func(text string) string
 
 	// needed holds the acceptances that a trial has used, and excused what [Allowance] has let pass.
-	used, tolerated []string
+	used      []string
+	tolerated []string
 	// faultless holds the names of the trials that have lacked their step.
 	withoutFault []string
 	failed       []*failure
@@ -61,9 +66,12 @@ type Verdict struct {
 // Decide returns the verdict on a trial. pattern is the value of -run that repeats it.
 func (j *Judge) Decide(s *plan.Scenario, o *Outcome, pattern string) (v Verdict) {
 	if o.Err != nil && o.problem() == Misuse {
-		return Verdict{IsMisuse: true, Failure: fmt.Sprintf("cannot tell what happens if %s: %v.\nWhat happened:\n%s", s.When, o.Err, o.Trace.Located(j.Locate))}
+		text := fmt.Sprintf("cannot tell what happens if %s: %v.\nWhat happened:\n%s",
+			s.When, o.Err, o.Trace.Located(j.Locate))
+		return Verdict{IsMisuse: true, Failure: text}
 	}
-	if j.tolerated = addNew(j.tolerated, o.Tolerated...); o.LacksOperation {
+	j.tolerated = addNew(j.tolerated, o.Tolerated...)
+	if o.LacksOperation {
 		j.withoutFault = append(j.withoutFault, s.Name())
 	}
 	use := func(covers func(what string) bool) (Acceptance, bool) {
@@ -72,7 +80,8 @@ func (j *Judge) Decide(s *plan.Scenario, o *Outcome, pattern string) (v Verdict)
 			return Acceptance{}, false
 		}
 		a := j.Accepted[i]
-		j.used, v.Accepted = addNew(j.used, a.What), addNew(v.Accepted, fmt.Sprintf("accepted %s: %s", a.What, a.Reason))
+		j.used = addNew(j.used, a.What)
+		v.Accepted = addNew(v.Accepted, fmt.Sprintf("accepted %s: %s", a.What, a.Reason))
 		return a, true
 	}
 	unaccepted := slices.DeleteFunc(j.wrongResultsOf(s, o), func(w wrongResult) bool {
@@ -86,7 +95,8 @@ func (j *Judge) Decide(s *plan.Scenario, o *Outcome, pattern string) (v Verdict)
 	if len(unaccepted) == 0 {
 		return v
 	}
-	if a, ok := use(func(what string) bool { return coversScenario(what, s, o) }); ok {
+	a, ok := use(func(what string) bool { return coversScenario(what, s, o) })
+	if ok {
 		for _, w := range unaccepted {
 			j.hidden = addNew(j.hidden, hiddenResult{a.What, s.Kind, w.name})
 		}
@@ -118,7 +128,8 @@ func (j *Judge) Notes() (notes []string) {
 		notes = append(notes, "tolerated "+strings.Join(j.tolerated, "; "))
 	}
 	if len(j.withoutFault) > 0 {
-		notes = append(notes, "in these scenarios the service does not make the operation at which the fault was to be injected, so they ran without it: "+strings.Join(j.withoutFault, "; "))
+		notes = append(notes, "in these scenarios the service does not make the operation at which "+
+			"the fault was to be injected, so they ran without it: "+strings.Join(j.withoutFault, "; "))
 	}
 	return notes
 }
@@ -127,7 +138,8 @@ func (j *Judge) Notes() (notes []string) {
 func (j *Judge) Unneeded() (errs []error) {
 	for _, a := range j.Accepted {
 		if !slices.Contains(j.used, a.What) {
-			errs = append(errs, fmt.Errorf("no scenario of %s needs Accept(%q) at %s; remove it", j.Method, a.What, a.At))
+			err := fmt.Errorf("no scenario of %s needs Accept(%q) at %s; remove it", j.Method, a.What, a.At)
+			errs = append(errs, err)
 		}
 	}
 	return errs

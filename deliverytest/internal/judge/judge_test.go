@@ -35,9 +35,11 @@ func executionOf(kindName string, kind *fault.Kind, operation string, difference
 		case strings.HasPrefix(name, "extra "):
 			d.Kind = state.Extra
 		case strings.HasSuffix(name, "+"):
-			d.Name, d.Got, d.Want = name[:len(name)-1], "2", "1"
+			d.Name = name[:len(name)-1]
+			d.Got, d.Want = "2", "1"
 		case strings.HasSuffix(name, "-"):
-			d.Name, d.Got, d.Want = name[:len(name)-1], "0", "1"
+			d.Name = name[:len(name)-1]
+			d.Got, d.Want = "0", "1"
 		}
 		r.Differences = append(r.Differences, d)
 	}
@@ -89,18 +91,55 @@ func TestCauses(t *testing.T) {
 		want []string
 	}{
 		{executions: []execution{duplicate("a.n+", "extra b")}, want: []string{"duplicate: a.n too high, extra b"}},
-		{executions: []execution{duplicate("extra b"), crash("COMMIT", "extra b"), race("COMMIT", "extra b")}, want: []string{"redelivery, race: extra b"}},
-		{executions: []execution{duplicate("extra b"), crash("COMMIT", "extra b", "a.n-")}, want: []string{"redelivery: extra b", "crash: a.n too low"}},
-		{executions: []execution{crash("COMMIT", "copies of t"), executionOf("duplicate race", fault.Pause, "COMMIT", "copies of t")}, want: []string{"crash, duplicate race: copies of t"}},
-		{executions: []execution{crash("BEGIN", "missing a", "missing b"), fails("COMMIT", "missing b")}, want: []string{"crash: missing a; fault: missing b"}},
-		{executions: []execution{crash("BEGIN", "missing a"), crash("COMMIT", "missing b")}, want: []string{"crash: missing a", "crash: missing b"}},
-		{executions: []execution{partial(crash("BEGIN", "extra a")), partial(crash("COMMIT", "missing b"))}, want: []string{"crash: extra a, missing b"}},
-		{executions: []execution{fails("BEGIN", "missing a").swallowed(), fails("COMMIT", "missing b").swallowed()}, want: []string{"failure: missing a, missing b"}},
-		{executions: []execution{crash("COMMIT", "a.n-"), race("COMMIT", "a.n-")}, want: []string{"crash: a.n too low", "race: a.n too low"}},
-		{executions: []execution{executionOf("duplicate race", fault.Pause, "COMMIT", "a.n+", "extra b"), fails("COMMIT", "a.n+")}, want: []string{"duplicate race: a.n too high, extra b", "failure: a.n too high"}},
-		{executions: []execution{executionOf("duplicate race", fault.Pause, "COMMIT", "a.n+"), fails("COMMIT", "a.n+")}, want: []string{"duplicate race, failure: a.n too high"}},
-		{executions: []execution{crash("publish t", "missing t"), executionOf("no queue", fault.NoQueue, "publish t", "missing t")}, want: []string{"crash: missing t", "no queue: missing t"}},
-		{executions: []execution{duplicate(), executionOf("order", nil, "")}, acksEarly: true, want: []string{"early acknowledgement"}},
+		{
+			executions: []execution{duplicate("extra b"), crash("COMMIT", "extra b"), race("COMMIT", "extra b")},
+			want:       []string{"redelivery, race: extra b"},
+		},
+		{
+			executions: []execution{duplicate("extra b"), crash("COMMIT", "extra b", "a.n-")},
+			want:       []string{"redelivery: extra b", "crash: a.n too low"},
+		},
+		{
+			executions: []execution{crash("COMMIT", "copies of t"), executionOf("duplicate race", fault.Pause, "COMMIT", "copies of t")},
+			want:       []string{"crash, duplicate race: copies of t"},
+		},
+		{
+			executions: []execution{crash("BEGIN", "missing a", "missing b"), fails("COMMIT", "missing b")},
+			want:       []string{"crash: missing a; fault: missing b"},
+		},
+		{
+			executions: []execution{crash("BEGIN", "missing a"), crash("COMMIT", "missing b")},
+			want:       []string{"crash: missing a", "crash: missing b"},
+		},
+		{
+			executions: []execution{partial(crash("BEGIN", "extra a")), partial(crash("COMMIT", "missing b"))},
+			want:       []string{"crash: extra a, missing b"},
+		},
+		{
+			executions: []execution{fails("BEGIN", "missing a").swallowed(), fails("COMMIT", "missing b").swallowed()},
+			want:       []string{"failure: missing a, missing b"},
+		},
+		{
+			executions: []execution{crash("COMMIT", "a.n-"), race("COMMIT", "a.n-")},
+			want:       []string{"crash: a.n too low", "race: a.n too low"},
+		},
+		{
+			executions: []execution{executionOf("duplicate race", fault.Pause, "COMMIT", "a.n+", "extra b"), fails("COMMIT", "a.n+")},
+			want:       []string{"duplicate race: a.n too high, extra b", "failure: a.n too high"},
+		},
+		{
+			executions: []execution{executionOf("duplicate race", fault.Pause, "COMMIT", "a.n+"), fails("COMMIT", "a.n+")},
+			want:       []string{"duplicate race, failure: a.n too high"},
+		},
+		{
+			executions: []execution{crash("publish t", "missing t"), executionOf("no queue", fault.NoQueue, "publish t", "missing t")},
+			want:       []string{"crash: missing t", "no queue: missing t"},
+		},
+		{
+			executions: []execution{duplicate(), executionOf("order", nil, "")},
+			acksEarly:  true,
+			want:       []string{"early acknowledgement"},
+		},
 
 		{executions: []execution{duplicate().with(Unacknowledged)}, want: []string{"duplicate: no acknowledgement"}},
 		{executions: []execution{duplicate().with(Undeliverable)}, want: []string{"duplicate: dead letter"}},
@@ -118,7 +157,8 @@ func TestCauses(t *testing.T) {
 			t.Errorf("got %q, want %q", got, test.want)
 		}
 		j = accepting(got...)
-		if j.AcksEarly = test.acksEarly; decide(j, test.executions) > 0 || j.Unneeded() != nil {
+		j.AcksEarly = test.acksEarly
+		if decide(j, test.executions) > 0 || j.Unneeded() != nil {
 			t.Errorf("with %q accepted, got %q and %v", got, j.Causes(), j.Unneeded())
 		}
 	}
@@ -127,7 +167,9 @@ func TestCauses(t *testing.T) {
 func TestAdvice(t *testing.T) {
 	changed := func(source, field, got, want string) execution {
 		r := crash("COMMIT")
-		r.Differences = []state.Difference{{Source: source, Field: field, Got: got, Want: want, Name: source + "." + field}}
+		r.Differences = []state.Difference{
+			{Source: source, Field: field, Got: got, Want: want, Name: source + "." + field},
+		}
 		return r
 	}
 	for _, test := range []struct {
@@ -135,14 +177,18 @@ func TestAdvice(t *testing.T) {
 		want      string
 	}{
 		{crash("COMMIT").with(TimedOut), "-run 'PATTERN'"},
-		{changed("tokens", "last_seen_at", `"<now>"`, "null"), `'PATTERN'` + "\n" + `If that only records a time of last use, add to Ignore: "tokens.last_seen_at"`},
+		{
+			changed("tokens", "last_seen_at", `"<now>"`, "null"),
+			`'PATTERN'` + "\n" + `If that only records a time of last use, add to Ignore: "tokens.last_seen_at"`,
+		},
 		{changed("orders", "paid_at", "null", `"<now>"`), `.Accept("crash: orders.paid_at", "REASON")`},
 		{changed("a", "until", `"<now+60d>"`, `"<now+30d>"`), `"crash: a.until too late", "REASON")`},
 		{changed("a", "until", `"2041-01-01"`, `"2041-01-31"`), `"crash: a.until too early", "REASON")`},
 		{changed("inbox", "attempts", "2", "1"), `add to Ignore instead: "inbox.attempts"`},
 	} {
 		j := new(Judge)
-		if decide(j, []execution{test.execution}); !strings.HasSuffix(j.Causes()[0], test.want) {
+		decide(j, []execution{test.execution})
+		if !strings.HasSuffix(j.Causes()[0], test.want) {
 			t.Errorf("got\n%s\nwant the end %s", j.Causes()[0], test.want)
 		}
 	}
@@ -179,16 +225,19 @@ func TestAcceptances(t *testing.T) {
 		{"ignored errors", fails("COMMIT", "missing a").swallowed(), true},
 		{"crash: timeout", crash("COMMIT").with(TimedOut), true},
 	} {
-		if v := accepting(test.accepted).Decide(test.execution.Scenario, test.execution.Outcome, ""); (v.Failure == "") != test.passes {
+		v := accepting(test.accepted).Decide(test.execution.Scenario, test.execution.Outcome, "")
+		if (v.Failure == "") != test.passes {
 			t.Errorf("%s with %q accepted: got %+v", test.execution.Label(), test.accepted, v)
 		}
 	}
 }
 
 func TestUnneeded(t *testing.T) {
-	j, r := accepting("crash at COMMIT"), crash("COMMIT")
+	j := accepting("crash at COMMIT")
+	r := crash("COMMIT")
 	v := j.Decide(r.Scenario, r.Outcome, "")
-	if got, want := fmt.Sprint(j.Unneeded()), `[no scenario of Messages needs Accept("crash at COMMIT") at a_test.go:1; remove it]`; got != want || v.Failure != "" {
+	const want = `[no scenario of Messages needs Accept("crash at COMMIT") at a_test.go:1; remove it]`
+	if got := fmt.Sprint(j.Unneeded()); got != want || v.Failure != "" {
 		t.Errorf("got %+v and %s, want %s", v, got, want)
 	}
 }
@@ -196,14 +245,18 @@ func TestUnneeded(t *testing.T) {
 func TestOtherErrorIsMisuse(t *testing.T) {
 	r := duplicate()
 	r.Err = errors.New("no disk")
-	if v := accepting().Decide(r.Scenario, r.Outcome, ""); !v.IsMisuse || !strings.HasPrefix(v.Failure, "cannot tell what happens if WHEN: no disk") {
+	v := accepting().Decide(r.Scenario, r.Outcome, "")
+	if !v.IsMisuse || !strings.HasPrefix(v.Failure, "cannot tell what happens if WHEN: no disk") {
 		t.Errorf("got %+v", v)
 	}
 }
 
 func TestReport(t *testing.T) {
-	j, r := &Judge{Method: plan.Requests, Locate: func(string) string { return "a.go:7" }}, crash("COMMIT", "extra a", "missing b")
-	r.Want, r.IsStranded, r.Tolerated = make([]state.Snapshot, 2), true, []string{"copies of t"}
+	j := &Judge{Method: plan.Requests, Locate: func(string) string { return "a.go:7" }}
+	r := crash("COMMIT", "extra a", "missing b")
+	r.Want = make([]state.Snapshot, 2)
+	r.IsStranded = true
+	r.Tolerated = []string{"copies of t"}
 	r.Trace.Operation("A", "COMMIT", "CRASHES")
 	decide(j, []execution{crash("BEGIN", "extra a"), r})
 	const want = `if WHEN, extra a

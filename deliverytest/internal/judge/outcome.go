@@ -13,7 +13,8 @@ type Outcome struct {
 	Err   error
 	Trace Trace
 	// IsSwallowed reports whether the service has acknowledged after an error, and IsStranded whether a relay has left a row unfinished.
-	IsSwallowed, IsStranded bool
+	IsSwallowed bool
+	IsStranded  bool
 	// LacksOperation reports whether the service has not made the step of an optional fault.
 	LacksOperation bool
 }

@@ -23,7 +23,8 @@ type Relay struct {
 	WasIdle bool
 	// In a race, HasLostClaim reports whether the transaction of a paused relay has ended before
 	// that could go on, and HasRivalPublished whether the second process has sent anything.
-	HasLostClaim, HasRivalPublished bool
+	HasLostClaim      bool
+	HasRivalPublished bool
 }
 
 // maySendTwice reports whether f can leave a right relay in doubt about what it has sent to a topic.
@@ -54,7 +55,8 @@ func (r Relay) maySendTwice(f *fault.State, topic string) bool {
 func (r Relay) Uses(table, text string) bool {
 	return slices.ContainsFunc(r.Operations, func(o op.Operation) bool {
 		own := o.Table()
-		isSame := strings.EqualFold(strings.TrimPrefix(own, "public."), table) || own != "" && strings.HasSuffix(table, "."+own)
+		isSame := strings.EqualFold(strings.TrimPrefix(own, "public."), table) ||
+			own != "" && strings.HasSuffix(table, "."+own)
 		return isSame && strings.Contains(strings.ToLower(o.Name.Verb+" "+o.Shape), strings.ToLower(text))
 	})
 }
@@ -67,7 +69,8 @@ type Tolerance struct {
 	FaultFree []state.Snapshot
 	Ignored   []string
 	// HasDeadLetter reports whether the service has kept a message as one, and HasShiftedTimes whether stored times have passed.
-	HasDeadLetter, HasShiftedTimes bool
+	HasDeadLetter   bool
+	HasShiftedTimes bool
 	// HasLostConfirmation reports whether a real broker has stored a message, and its client has not heard so.
 	HasLostConfirmation bool
 	// Inboxes lists the tables in which a message that is to change nothing may still be recorded.
@@ -85,7 +88,9 @@ func (t *Tolerance) isWrittenWithoutFault(source, field string) bool {
 }
 
 // Differences returns what keeps got from being the nearest of the results in want, and what it has excused. diff compares two results.
-func (t *Tolerance) Differences(diff func(want, got state.Snapshot) []state.Difference, want []state.Snapshot, got state.Snapshot) (fewest []state.Difference, tolerated []string) {
+func (t *Tolerance) Differences(
+	diff func(want, got state.Snapshot) []state.Difference, want []state.Snapshot, got state.Snapshot,
+) (fewest []state.Difference, tolerated []string) {
 	got = got.Without(state.Patterns(t.Ignored))
 	var attempts []string
 	isAttempts := func(source, field string) bool {
@@ -99,7 +104,8 @@ func (t *Tolerance) Differences(diff func(want, got state.Snapshot) []state.Diff
 	}
 	for i, expected := range want {
 		var reasons []string
-		differences := slices.DeleteFunc(diff(expected.Without(state.Patterns(t.Ignored), isAttempts), got.Without(isAttempts)), func(d state.Difference) bool {
+		differences := diff(expected.Without(state.Patterns(t.Ignored), isAttempts), got.Without(isAttempts))
+		differences = slices.DeleteFunc(differences, func(d state.Difference) bool {
 			why := t.whyTolerated(d)
 			if why != "" {
 				reasons = addNew(reasons, d.Name+", "+why)
@@ -107,9 +113,11 @@ func (t *Tolerance) Differences(diff func(want, got state.Snapshot) []state.Diff
 			return why != ""
 		})
 		// Of a row without its event, or an event without its row, it is the event that others notice.
-		isClearer := len(differences) == len(fewest) && len(differences) > 0 && !state.IsTable(differences[0].Source) && state.IsTable(fewest[0].Source)
+		isClearer := len(differences) == len(fewest) && len(differences) > 0 &&
+			!state.IsTable(differences[0].Source) && state.IsTable(fewest[0].Source)
 		if i == 0 || len(differences) < len(fewest) || isClearer {
-			fewest, tolerated = differences, reasons
+			fewest = differences
+			tolerated = reasons
 		}
 	}
 	slices.Sort(attempts)
@@ -119,12 +127,15 @@ func (t *Tolerance) Differences(diff func(want, got state.Snapshot) []state.Diff
 // whyTolerated returns why d is no harm, or "".
 func (t *Tolerance) whyTolerated(d state.Difference) string {
 	isUsedByRelay := func(text string) bool { return t.mayHaveFailed() && t.Relay.Uses(d.Source, text) }
-	switch column, _, _ := strings.Cut(d.Field, "."); {
-	case d.Kind == state.Duplicate && d.HasID && t.Relay.maySendTwice(&t.Faults, strings.TrimPrefix(d.Source, state.TopicPrefix)):
+	column, _, _ := strings.Cut(d.Field, ".")
+	topic := strings.TrimPrefix(d.Source, state.TopicPrefix)
+	switch {
+	case d.Kind == state.Duplicate && d.HasID && t.Relay.maySendTwice(&t.Faults, topic):
 		return "which a relay sends with the same ID"
 	case d.Kind == state.Duplicate && d.HasNamedID && t.HasLostConfirmation:
 		return "which a client sends again with the same ID"
-	case t.Faults.Last().Kind.AddsMessage && (d.Kind == state.Extra || d.Kind == state.Duplicate && !t.isWrittenWithoutFault(d.Source, "")):
+	case t.Faults.Last().Kind.AddsMessage &&
+		(d.Kind == state.Extra || d.Kind == state.Duplicate && !t.isWrittenWithoutFault(d.Source, "")):
 		return "which a malformed message has left"
 	case d.Kind == state.Missing && t.Faults.IsInjected() && t.Faults.Last().IsInRelay && t.HasDeadLetter:
 		return "for which the relay has kept a dead letter"

@@ -25,9 +25,11 @@ type Trace struct {
 }
 
 type line struct {
-	process, text, remark string
-	isOperation           bool
-	count                 int
+	process     string
+	text        string
+	remark      string
+	isOperation bool
+	count       int
 }
 
 // Nobody stands for the process of an event that has none.
@@ -40,7 +42,8 @@ func (t *Trace) Event(process, text, remark string) {
 
 // add counts a line that repeats the last one.
 func (t *Trace) add(l line) {
-	if n := len(t.lines); n > 0 && t.lines[n-1] == (line{l.process, l.text, l.remark, l.isOperation, t.lines[n-1].count}) {
+	n := len(t.lines)
+	if n > 0 && t.lines[n-1] == (line{l.process, l.text, l.remark, l.isOperation, t.lines[n-1].count}) {
 		t.lines[n-1].count++
 	} else {
 		l.count = 1
@@ -59,7 +62,8 @@ func (t *Trace) Operation(process, text, remark string) int {
 	return len(t.lines) - 1
 }
 
-var destructiveStatement = regexp.MustCompile(`(?i)\b(?:DROP\s+(?:TABLE|SCHEMA)|TRUNCATE|DELETE\s+FROM|FLUSHDB|FLUSHALL)\b[^;]*`)
+var destructiveStatement = regexp.MustCompile(
+	`(?i)\b(?:DROP\s+(?:TABLE|SCHEMA)|TRUNCATE|DELETE\s+FROM|FLUSHDB|FLUSHALL)\b[^;]*`)
 
 // Starts is told of a statement that a further process makes as it starts. It adds a line only for one that removes data.
 func (t *Trace) Starts(process, text string) {

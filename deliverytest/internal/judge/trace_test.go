@@ -24,7 +24,11 @@ func TestTrace(t *testing.T) {
 			trace.Operation("A", "BEGIN", "")
 			trace.Operation("A", "COMMIT", "FAILS")
 		}, "  A     COMMIT   <-- FAILS\n"},
-		{"a crash at once", func(trace *Trace) { trace.Crashes("A", trace.Operation("A", "COMMIT", "CRASHES")) }, "  A     COMMIT   <-- CRASHES\n"},
+		{
+			"a crash at once",
+			func(trace *Trace) { trace.Crashes("A", trace.Operation("A", "COMMIT", "CRASHES")) },
+			"  A     COMMIT   <-- CRASHES\n",
+		},
 		{"a crash after more has happened", func(trace *Trace) {
 			line := trace.Operation("A", "COMMIT", "CRASHES")
 			trace.Event("A", "answers", "")
@@ -45,7 +49,8 @@ func TestTrace(t *testing.T) {
 		}, "The last output of the program:\n  A panic: no\n  A goroutine 1 [running]:\n  B starts\n"},
 	} {
 		var trace Trace
-		if test.record(&trace); trace.String() != test.want {
+		test.record(&trace)
+		if trace.String() != test.want {
 			t.Errorf("%s: got\n%swant\n%s", test.name, trace, test.want)
 		}
 	}

@@ -22,7 +22,8 @@ const (
 
 // A wrongResult is one thing that is wrong with an outcome. Unless it is a problem or a doubt, it is a difference.
 type wrongResult struct {
-	name, text string
+	name string
+	text string
 	state.Difference
 	// isLastUse is set if it seems to be about a time that only records when a row was used. That changes the advice, and not the verdict.
 	isLastUse bool
@@ -34,11 +35,16 @@ func (j *Judge) wrongResultsOf(s *plan.Scenario, o *Outcome) (wrongResults []wro
 		return []wrongResult{{name: string(o.problem()), text: o.Err.Error()}}
 	case len(o.Differences) == 0 && j.AcksEarly && len(s.Faults) == 0:
 		// After a fault, the right result shows that the work is done. Otherwise it may be what a pending duplicate will spoil.
-		return []wrongResult{{name: earlyAck, text: "the program acknowledges before its work or not at all, so that nothing shows when that is done"}}
+		return []wrongResult{{
+			name: earlyAck,
+			text: "the program acknowledges before its work or not at all, so that nothing shows when that is done",
+		}}
 	}
 	for _, d := range o.Differences {
 		isNonTimeInSameSource := func(other state.Difference) bool { return other.Source == d.Source && !other.IsTime() }
-		w := wrongResult{d.Name, d.Text, d, d.IsTime() && words.LastUse.MatchString(d.Field) && !slices.ContainsFunc(o.Differences, isNonTimeInSameSource)}
+		isLastUse := d.IsTime() && words.LastUse.MatchString(d.Field) &&
+			!slices.ContainsFunc(o.Differences, isNonTimeInSameSource)
+		w := wrongResult{d.Name, d.Text, d, isLastUse}
 		switch { // to accept a double credit must not hide a lost one
 		case d.Excess() > 0:
 			w.name += " too high"
@@ -79,7 +85,8 @@ func covers(what string, kind *fault.Kind, w wrongResult) bool {
 	namesResult := func(name string) bool { return name != "" && (name == w.name || name == w.Name) }
 	return slices.ContainsFunc(append(strings.Split(what, "; "), what), func(clause string) bool {
 		faultNames, wrongResults, _ := strings.Cut(clause, ": ")
-		return slices.ContainsFunc(strings.Split(faultNames, ", "), kind.IsNamed) && slices.ContainsFunc(append(strings.Split(wrongResults, ", "), wrongResults), namesResult)
+		return slices.ContainsFunc(strings.Split(faultNames, ", "), kind.IsNamed) &&
+			slices.ContainsFunc(append(strings.Split(wrongResults, ", "), wrongResults), namesResult)
 	})
 }
 

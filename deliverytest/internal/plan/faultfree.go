@@ -35,7 +35,8 @@ type FaultFreeRun struct {
 	// AcksEarly reports whether a program has used the database or HTTP for a message after its last acknowledgement.
 	AcksEarly bool
 	// HasBroker reports whether a program has one, and LacksSignals whether its system cannot tell it to stop.
-	HasBroker, LacksSignals bool
+	HasBroker    bool
+	LacksSignals bool
 	// HasStart reports whether a program serves on a port, and makes statements as it starts.
 	HasStart bool
 	// HasRelay reports whether the service has one, or a loop that may be one, even if that has done nothing.
@@ -47,7 +48,9 @@ type FaultFreeRun struct {
 // A Work is what a service has done for one message.
 type Work struct {
 	// These are the steps of the handler, of the relay, and of its first round.
-	Handler, Relay, FirstRound []op.Operation
+	Handler    []op.Operation
+	Relay      []op.Operation
+	FirstRound []op.Operation
 	// Acks holds the names of the acknowledgements.
 	Acks []op.ID
 	// Delivery is how the message has reached a program through a broker, or nil.
@@ -57,7 +60,8 @@ type Work struct {
 // Operations returns those of the handlers, and those of the relays.
 func (run *FaultFreeRun) Operations() (handlers, relays []op.Operation) {
 	for _, w := range run.Works {
-		handlers, relays = append(handlers, w.Handler...), append(relays, w.Relay...)
+		handlers = append(handlers, w.Handler...)
+		relays = append(relays, w.Relay...)
 	}
 	return handlers, relays
 }
@@ -65,7 +69,8 @@ func (run *FaultFreeRun) Operations() (handlers, relays []op.Operation) {
 // Divide adds the work of a program for the next message. Its steps belong to the
 // relay from the first poll on whose shape isRelay holds, and to the handler before.
 func (run *FaultFreeRun) Divide(all *op.Work, isRelay func(shape string) bool) {
-	w, worksAfterAck := Work{Delivery: all.Delivery}, false
+	w := Work{Delivery: all.Delivery}
+	worksAfterAck := false
 	for _, o := range all.Routed(len(all.Operations)) {
 		switch {
 		case o.Kind == op.Ack:
@@ -77,21 +82,25 @@ func (run *FaultFreeRun) Divide(all *op.Work, isRelay func(shape string) bool) {
 		case o.Kind == op.Poll, w.Relay != nil && (o.IsOutgoing() || o.Occurrence == 1): // how a relay batches its statements depends on when it polls
 			w.Relay = append(w.Relay, o)
 		case w.Relay == nil:
-			w.Handler, worksAfterAck = append(w.Handler, o), worksAfterAck || o.IsStatement() || o.IsHTTP()
+			w.Handler = append(w.Handler, o)
+			worksAfterAck = worksAfterAck || o.IsStatement() || o.IsHTTP()
 		}
 	}
 	w.FirstRound = w.Relay
-	run.Works, run.AcksEarly = append(run.Works, w), run.AcksEarly || worksAfterAck || !slices.Contains(w.Acks, op.Acknowledgement.First())
+	run.Works = append(run.Works, w)
+	run.AcksEarly = run.AcksEarly || worksAfterAck || !slices.Contains(w.Acks, op.Acknowledgement.First())
 }
 
 // targets returns the steps that get a fault. Of those that a loop repeats, these are the first two and the last.
 func faultTargets(operations []op.Operation) (chosen []op.Operation) {
-	total, seen := map[string]int{}, map[string]int{}
+	total := map[string]int{}
+	seen := map[string]int{}
 	for _, o := range operations {
 		total[o.Text]++
 	}
 	for _, o := range operations {
-		if seen[o.Text]++; seen[o.Text] <= 2 || seen[o.Text] == total[o.Text] {
+		seen[o.Text]++
+		if seen[o.Text] <= 2 || seen[o.Text] == total[o.Text] {
 			chosen = append(chosen, o)
 		}
 	}

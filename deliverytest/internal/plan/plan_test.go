@@ -14,27 +14,39 @@ const ack = "acknowledgement"
 
 // work returns one with the given steps, whose kinds follow from their names. A write outside BEGIN and COMMIT commits itself.
 func newWork(isRelay bool, names ...string) *op.Work {
-	w, isInTx := op.NewWork(0, isRelay), false
+	w := op.NewWork(0, isRelay)
+	isInTx := false
 	for _, name := range names {
 		o := op.Operation{Kind: op.Query, Server: "the database", Name: optest.Name(name), Text: name, Shape: name}
 		switch verb, topic, _ := strings.Cut(name, " "); verb {
 		case "BEGIN":
-			o.Kind, isInTx = op.Begin, true
+			o.Kind = op.Begin
+			isInTx = true
 		case "COMMIT":
-			o.Kind, isInTx = op.Commit, false
+			o.Kind = op.Commit
+			isInTx = false
 		case "INSERT", "UPDATE":
-			o.Kind, o.Autocommits = op.Write, !isInTx
+			o.Kind = op.Write
+			o.Autocommits = !isInTx
 		case "SETNX", "DEL":
-			o.Kind, o.Autocommits, o.IsAtomic, o.Lock, o.Unlocks = op.Write, true, true, topic, verb == "DEL"
+			o.Kind = op.Write
+			o.Autocommits = true
+			o.IsAtomic = true
+			o.Lock = topic
+			o.Unlocks = verb == "DEL"
 		case "SET":
-			o.Kind, o.Autocommits, o.IsAtomic = op.Write, true, true
+			o.Kind = op.Write
+			o.Autocommits = true
+			o.IsAtomic = true
 		case "poll":
 			o.Kind = op.Poll
 		case ack:
 			o.Kind = op.Ack
 		case "publish":
-			o = op.Publishing(op.Message{Topic: topic}, map[string]op.Risk{"unconfirmed": op.Unconfirmed, "transient": op.Transient}[topic])
-			o.Server, w.Unrouted[topic] = "the broker", topic == "foreign"
+			risks := map[string]op.Risk{"unconfirmed": op.Unconfirmed, "transient": op.Transient}
+			o = op.Publishing(op.Message{Topic: topic}, risks[topic])
+			o.Server = "the broker"
+			w.Unrouted[topic] = topic == "foreign"
 		}
 		w.Add(o)
 	}
@@ -46,7 +58,12 @@ func inProcessRun(n int, handler []string, relay ...string) *FaultFreeRun {
 	run := new(FaultFreeRun)
 	for range n {
 		r := newWork(true, relay...).Routed(len(relay))
-		run.Works = append(run.Works, Work{Handler: newWork(false, handler...).Routed(len(handler)), Relay: r, FirstRound: r, Acks: []op.ID{op.Acknowledgement.First()}})
+		run.Works = append(run.Works, Work{
+			Handler:    newWork(false, handler...).Routed(len(handler)),
+			Relay:      r,
+			FirstRound: r,
+			Acks:       []op.ID{op.Acknowledgement.First()},
+		})
 	}
 	return run
 }
@@ -66,14 +83,18 @@ func endToEndRun(n int, d *op.Delivery, names ...string) *FaultFreeRun {
 func TestScenarios(t *testing.T) {
 	fixedPort := endToEndRun(1, nil, "UPDATE a", ack)
 	fixedPort.FixedPort = 8080
-	fallback, noSignals := inProcessRun(1, []string{"publish t"}), endToEndRun(2, &op.Delivery{}, "SELECT a", ack)
-	fallback.HasRelay, noSignals.HasBroker, noSignals.LacksSignals = true, true, true
+	fallback := inProcessRun(1, []string{"publish t"})
+	fallback.HasRelay = true
+	noSignals := endToEndRun(2, &op.Delivery{}, "SELECT a", ack)
+	noSignals.HasBroker = true
+	noSignals.LacksSignals = true
 	for _, test := range []struct {
 		name   string
 		method Method
 		run    *FaultFreeRun
 		// want lists the trials, each without "message " at its start.
-		want, note string
+		want string
+		note string
 	}{
 		{name: "a transaction", method: Messages, run: inProcessRun(1, []string{"BEGIN", "UPDATE a", "COMMIT"}), want: `
 			1/duplicate
@@ -115,7 +136,8 @@ func TestScenarios(t *testing.T) {
 			1/duplicate; 1/late duplicate; 1/duplicate race at UPDATE a; 1/duplicate race within UPDATE a; 2/duplicate
 			1/crash at SELECT a; 1/failure at SELECT a; 1/outage at SELECT a; 1/crash at UPDATE a; 1/failure at UPDATE a
 			1/crash at acknowledgement; 1/overtaking at SELECT a; 1/late answer at UPDATE a; 2/restart at SELECT a
-			backlog/backlog at SELECT a; backlog/failure at SELECT a; backlog/shutdown at SELECT a; backlog/unreadable message; 2/rebalance`, note: "message 2 is handled just as message 1 is, which gets the faults for both"},
+			backlog/backlog at SELECT a; backlog/failure at SELECT a; backlog/shutdown at SELECT a; backlog/unreadable message; 2/rebalance`,
+			note: "message 2 is handled just as message 1 is, which gets the faults for both"},
 		{name: "the relay of a program", method: Requests, run: endToEndRun(2, nil, ack, "poll SELECT statistics", "poll SELECT outbox", "publish t", "acknowledgement of t"), want: `
 			request 1/failure at poll SELECT outbox
 			request 1/crash at publish t; request 1/failure at publish t; request 1/outage at publish t
@@ -147,7 +169,8 @@ func TestScenarios(t *testing.T) {
 		scenarios, notes := Scenarios(test.method, test.run)
 		note := strings.Join(notes, "; ")
 		for _, scenario := range scenarios {
-			if got = append(got, strings.TrimPrefix(scenario.Name(), "message ")); strings.Contains(scenario.When, "%!") {
+			got = append(got, strings.TrimPrefix(scenario.Name(), "message "))
+			if strings.Contains(scenario.When, "%!") {
 				t.Errorf("%s: %s has the clause %q", test.name, scenario.Name(), scenario.When)
 			}
 		}
@@ -155,7 +178,8 @@ func TestScenarios(t *testing.T) {
 			want = append(want, strings.TrimSpace(name))
 		}
 		if !slices.Equal(got, want) || note != test.note {
-			t.Errorf("%s: got the note %q, and\n%s\nwant\n%s", test.name, note, strings.Join(got, "\n"), strings.Join(want, "\n"))
+			t.Errorf("%s: got the note %q, and\n%s\nwant\n%s",
+				test.name, note, strings.Join(got, "\n"), strings.Join(want, "\n"))
 		}
 	}
 }
@@ -169,7 +193,8 @@ func TestSecondHandler(t *testing.T) {
 		run := endToEndRun(2, &op.Delivery{Topic: "credits"}, "SELECT a", ack)
 		change(&run.Works[1])
 		scenarios, notes := Scenarios(Messages, run)
-		if notes != nil || !slices.ContainsFunc(scenarios, func(s *Scenario) bool { return s.Name() == "message 2/crash at SELECT a" && s.KeepsOrder() }) {
+		isSecondCrash := func(s *Scenario) bool { return s.Name() == "message 2/crash at SELECT a" && s.KeepsOrder() }
+		if notes != nil || !slices.ContainsFunc(scenarios, isSecondCrash) {
 			t.Errorf("with %s, the second message gets no crash; the notes are %q", name, notes)
 		}
 	}
@@ -180,7 +205,9 @@ func TestOutages(t *testing.T) {
 		scenarios, _ := Scenarios(Requests, run)
 		return scenarios[slices.IndexFunc(scenarios, func(s *Scenario) bool { return s.Kind.Name == "outage" })]
 	}
-	if got := outage(inProcessRun(1, []string{"SELECT a"})); got.IsLong || got.Shorter.Label() != "failure at SELECT a" || got.When != "the database refuses each operation from SELECT a on" {
+	const when = "the database refuses each operation from SELECT a on"
+	got := outage(inProcessRun(1, []string{"SELECT a"}))
+	if got.IsLong || got.Shorter.Label() != "failure at SELECT a" || got.When != when {
 		t.Errorf("for an in-process test, got %+v", got)
 	}
 	if got := outage(endToEndRun(1, nil, "SELECT a")); !got.IsLong || got.Shorter != nil {
@@ -189,7 +216,8 @@ func TestOutages(t *testing.T) {
 }
 
 func TestDivide(t *testing.T) {
-	run := endToEndRun(1, nil, "INSERT outbox", ack, "poll SELECT outbox", "publish t", "UPDATE outbox", ack, "publish t", "UPDATE outbox", ack)
+	run := endToEndRun(1, nil,
+		"INSERT outbox", ack, "poll SELECT outbox", "publish t", "UPDATE outbox", ack, "publish t", "UPDATE outbox", ack)
 	join := func(operations []op.Operation) (names string) {
 		for _, o := range operations {
 			names += o.ID().String() + ", "
@@ -198,7 +226,9 @@ func TestDivide(t *testing.T) {
 	}
 	handlers, relays := run.Operations()
 	got := join(handlers) + "then " + join(relays) + "with " + fmt.Sprint(run.Works[0].Acks)
-	if want := "INSERT outbox, then poll SELECT outbox, publish t, UPDATE outbox, publish t (2), with [acknowledgement acknowledgement (2)]"; got != want || run.AcksEarly {
+	const want = "INSERT outbox, then poll SELECT outbox, publish t, UPDATE outbox, publish t (2), " +
+		"with [acknowledgement acknowledgement (2)]"
+	if got != want || run.AcksEarly {
 		t.Errorf("got %s, and AcksEarly %v; want %s", got, run.AcksEarly, want)
 	}
 }

@@ -16,7 +16,8 @@ func (p planner) production() []*Scenario {
 	if len(p.Works) < 2 || p.AcksEarly {
 		return slices.Concat(p.fallbackRelayFaults(), p.firstStart())
 	}
-	return slices.Concat(p.fallbackRelayFaults(), p.firstStart(), p.consumerBacklogs(), p.relayBacklogs(), p.disconnections())
+	return slices.Concat(
+		p.fallbackRelayFaults(), p.firstStart(), p.consumerBacklogs(), p.relayBacklogs(), p.disconnections())
 }
 
 // consumerBacklogs lets the first two messages wait in the broker before a program starts.
@@ -30,8 +31,15 @@ func (p planner) consumerBacklogs() (scenarios []*Scenario) {
 	repeats := []*fault.Kind{fault.Duplicate, fault.DuplicateRace, fault.Race, fault.Overtaking, fault.Crash}
 	add := func(kind *fault.Kind, when string, messages ...int) {
 		scenarios = append(scenarios, &Scenario{
-			Kind: kind, Repeats: repeats, Subject: "backlog", When: fmt.Sprintf(when, first.Handler[at].ID()),
-			Script: Backlog, Messages: messages, Swap: 1, Faults: []fault.Fault{{Kind: kind, Operation: first.Handler[at].ID(), IsAtFirst: true, IsOptional: true}}, IsLong: true,
+			Kind:     kind,
+			Repeats:  repeats,
+			Subject:  "backlog",
+			When:     fmt.Sprintf(when, first.Handler[at].ID()),
+			Script:   Backlog,
+			Messages: messages,
+			Swap:     1,
+			Faults:   []fault.Fault{{Kind: kind, Operation: first.Handler[at].ID(), IsAtFirst: true, IsOptional: true}},
+			IsLong:   true,
 		})
 	}
 	add(fault.Backlog, "messages 1, 2 and a duplicate of 2 wait in the broker, and the first %s is slow", 0, 1, 1)
@@ -57,9 +65,13 @@ func (p planner) relayBacklogs() (scenarios []*Scenario) {
 	o := p.Works[0].Relay[firstOutgoing(p.Works[0])]
 	add := func(kind *fault.Kind, id op.ID, when string) {
 		scenarios = append(scenarios, &Scenario{
-			Kind: kind, Repeats: []*fault.Kind{fault.Crash}, Subject: "relay's backlog",
-			When:   fmt.Sprintf("the rows of %s and %s wait for the relay, and "+when, p.NameOf(0), p.NameOf(1), id),
-			Script: RelayBacklog, Messages: []int{0, 1}, Faults: []fault.Fault{{Kind: kind, Message: 1, Operation: id, IsOptional: true}},
+			Kind:     kind,
+			Repeats:  []*fault.Kind{fault.Crash},
+			Subject:  "relay's backlog",
+			When:     fmt.Sprintf("the rows of %s and %s wait for the relay, and "+when, p.NameOf(0), p.NameOf(1), id),
+			Script:   RelayBacklog,
+			Messages: []int{0, 1},
+			Faults:   []fault.Fault{{Kind: kind, Message: 1, Operation: id, IsOptional: true}},
 		})
 	}
 	if fault.Failure.Fits(o) {
@@ -97,7 +109,9 @@ func (p planner) disconnections() (scenarios []*Scenario) {
 
 // firstStart makes a request while a server may still be setting itself up.
 func (p planner) firstStart() []*Scenario {
-	if w := p.Works[0]; !p.HasStart || w.Delivery != nil || !slices.ContainsFunc(slices.Concat(w.Handler, w.Relay), op.Operation.IsOutgoing) {
+	w := p.Works[0]
+	hasOutgoing := slices.ContainsFunc(slices.Concat(w.Handler, w.Relay), op.Operation.IsOutgoing)
+	if !p.HasStart || w.Delivery != nil || !hasOutgoing {
 		return nil
 	}
 	return []*Scenario{{
@@ -124,7 +138,8 @@ func (p planner) fallbackRelayFaults() (scenarios []*Scenario) {
 			retry.Phase = op.Relaying
 		}
 		for _, kind := range []*fault.Kind{fault.Crash, fault.Failure} {
-			s := p.withFault(i, kind, retry, o.ID().String()+" fails once, and then "+fmt.Sprintf(kind.When, retry, o.Server))
+			when := o.ID().String() + " fails once, and then " + fmt.Sprintf(kind.When, retry, o.Server)
+			s := p.withFault(i, kind, retry, when)
 			s.Subject += " after a failure"
 			s.Faults[0].IsOptional = true
 			s.Faults = slices.Insert(s.Faults, 0, fault.Fault{Kind: fault.Failure, Message: i, Operation: o.ID()})

@@ -108,17 +108,22 @@ func Scenarios(method Method, run *FaultFreeRun) (scenarios []*Scenario, notes [
 	default:
 		scenarios = slices.Concat(p.outOfOrderMessages(), p.races())
 	}
-	slices.SortStableFunc(scenarios, func(a, b *Scenario) int { return min(1, len(a.RepeatedKinds())) - min(1, len(b.RepeatedKinds())) })
+	slices.SortStableFunc(scenarios, func(a, b *Scenario) int {
+		return min(1, len(a.RepeatedKinds())) - min(1, len(b.RepeatedKinds()))
+	})
+	injectsFaults := method == Messages || method == Requests
 	for i := range run.Works {
-		if equivalent := run.firstEquivalentOf(i); equivalent < i && (method == Messages || method == Requests) {
-			notes = append(notes, fmt.Sprintf("%s is handled just as %s is, which gets the faults for both", method.NameOf(i), method.NameOf(equivalent)))
+		if equivalent := run.firstEquivalentOf(i); equivalent < i && injectsFaults {
+			notes = append(notes, fmt.Sprintf("%s is handled just as %s is, which gets the faults for both",
+				method.NameOf(i), method.NameOf(equivalent)))
 		}
 	}
-	if run.LacksSignals && (method == Messages || method == Requests) {
+	if run.LacksSignals && injectsFaults {
 		notes = append(notes, "this system has no SIGTERM, so that no shutdown is tried")
 	}
-	if run.AcksEarly && len(run.Works) > 1 && (method == Messages || method == Requests) {
-		notes = append(notes, "no backlog, shutdown or cut connection is tried, since those need an acknowledgement after the work")
+	if run.AcksEarly && len(run.Works) > 1 && injectsFaults {
+		notes = append(notes,
+			"no backlog, shutdown or cut connection is tried, since those need an acknowledgement after the work")
 	}
 	var leftOut []string
 	note := ""
@@ -127,7 +132,8 @@ func Scenarios(method Method, run *FaultFreeRun) (scenarios []*Scenario, notes [
 		case !s.isRace():
 			return false
 		case run.FixedPort != 0:
-			note = fmt.Sprintf("the program has the fixed port %d, so that one process runs at a time. To avoid that, take its address from Process.Addr before Run", run.FixedPort)
+			note = fmt.Sprintf("the program has the fixed port %d, so that one process runs at a time. "+
+				"To avoid that, take its address from Process.Addr before Run", run.FixedPort)
 		case run.AcksEarly && s.Script != RelayRace:
 			note = "the program acknowledges before its work or not at all, so that nothing shows when a replica is done"
 		default:
@@ -136,7 +142,8 @@ func Scenarios(method Method, run *FaultFreeRun) (scenarios []*Scenario, notes [
 		leftOut = append(leftOut, strconv.Quote(s.Kind.Name))
 		return true
 	})
-	if slices.Sort(leftOut); leftOut != nil {
+	slices.Sort(leftOut)
+	if leftOut != nil {
 		notes = append(notes, note+". These races are left out: "+strings.Join(slices.Compact(leftOut), ", "))
 	}
 	return scenarios, notes
@@ -160,7 +167,9 @@ func withPauses(s Scenario, operations []op.Operation) (scenarios []*Scenario) {
 			add(fault.Pause, o)
 			if lock := ownerlessLockAt(o, operations); lock != "" {
 				expired := add(fault.ExpiredLock, o)
-				expired.Kind, expired.Repeats, expired.Faults[0].Lock = fault.ExpiredLock, []*fault.Kind{s.Kind}, lock
+				expired.Kind = fault.ExpiredLock
+				expired.Repeats = []*fault.Kind{s.Kind}
+				expired.Faults[0].Lock = lock
 				expired.When += ", and a third deletes their lock, which has no owner"
 			}
 		}
@@ -193,12 +202,21 @@ func (p planner) duplicates() (scenarios []*Scenario) {
 	last := len(p.Works) - 1
 	for i, w := range p.Works {
 		name := p.NameOf(i)
-		scenarios = append(scenarios, &Scenario{Kind: fault.Duplicate, Subject: name, When: name + " comes twice", Script: Duplicate, Messages: []int{i, i}})
+		scenarios = append(scenarios, &Scenario{
+			Kind: fault.Duplicate, Subject: name, When: name + " comes twice",
+			Script: Duplicate, Messages: []int{i, i},
+		})
 		if i < last {
-			scenarios = append(scenarios, &Scenario{Kind: fault.LateDuplicate, Subject: name, When: name + " comes again after " + p.NameOf(last), Script: Duplicate, Messages: []int{i, last}})
+			scenarios = append(scenarios, &Scenario{
+				Kind: fault.LateDuplicate, Subject: name, When: name + " comes again after " + p.NameOf(last),
+				Script: Duplicate, Messages: []int{i, last},
+			})
 		}
 		if len(p.handlerOf(i)) > 0 {
-			race := Scenario{Kind: fault.DuplicateRace, Subject: name, When: "two replicas get " + name + " at once", Script: Race, Messages: []int{i, i}}
+			race := Scenario{
+				Kind: fault.DuplicateRace, Subject: name, When: "two replicas get " + name + " at once",
+				Script: Race, Messages: []int{i, i},
+			}
 			scenarios = append(scenarios, withPauses(race, w.Handler)...)
 		}
 	}
@@ -214,7 +232,8 @@ func (p planner) races() (scenarios []*Scenario) {
 		for _, pair := range [][]int{{j - 1, j}, {j, j - 1}} {
 			scenarios = append(scenarios, withPauses(Scenario{
 				Kind: fault.Race, Subject: fmt.Sprintf("messages %d and %d", pair[0]+1, pair[1]+1),
-				When: fmt.Sprintf("two replicas get messages %d and %d at once", j, j+1), Script: Race, Messages: pair, Swap: j,
+				When:   fmt.Sprintf("two replicas get messages %d and %d at once", j, j+1),
+				Script: Race, Messages: pair, Swap: j,
 			}, p.Works[pair[0]].Handler)...)
 		}
 	}
@@ -224,7 +243,8 @@ func (p planner) races() (scenarios []*Scenario) {
 // faults gives each step the rows of the table that fit it.
 func (p planner) faults() (scenarios []*Scenario) {
 	for i := range p.Works {
-		scenarios = slices.Concat(scenarios, p.faultsAt(i, faultTargets(p.handlerOf(i)), false), p.faultsAt(i, p.relayOf(i), true))
+		scenarios = append(scenarios, p.faultsAt(i, faultTargets(p.handlerOf(i)), false)...)
+		scenarios = append(scenarios, p.faultsAt(i, p.relayOf(i), true)...)
 		for _, ack := range p.lostAcks(i) {
 			when := "the process crashes before its " + ack.String()
 			if ack == op.Acknowledgement.First() {
@@ -239,7 +259,8 @@ func (p planner) faults() (scenarios []*Scenario) {
 
 // faultsAt returns the trials for the steps of the handler or the relay. In a program, they get one outage of each server.
 func (p planner) faultsAt(i int, operations []op.Operation, isRelay bool) (scenarios []*Scenario) {
-	hasOutage, hasOutageInTx := map[string]bool{}, false
+	hasOutage := map[string]bool{}
+	hasOutageInTx := false
 	for _, o := range operations {
 		byKind := map[*fault.Kind]*Scenario{}
 		for _, kind := range fault.Table {
@@ -247,26 +268,32 @@ func (p planner) faultsAt(i int, operations []op.Operation, isRelay bool) (scena
 				continue
 			}
 			s := p.withFault(i, kind, o.ID(), fmt.Sprintf(kind.When, o.ID(), o.Server))
+			isOutage := kind.Then == fault.KeepFailing
 			switch {
-			case kind.Then == fault.KeepFailing && hasOutage[o.Server]:
+			case isOutage && hasOutage[o.Server]:
 				continue
 			case kind.IsAmbiguous() && o.Kind == op.Publish && isRelay && !p.IsProgram:
 				continue // the next round of a function repeats it, as after a crash at the next step
-			case kind.Then == fault.KeepFailing && p.IsProgram:
-				s.IsLong, hasOutage[o.Server] = true, true
-			case kind.Then == fault.KeepFailing && o.Kind == op.Write && !o.Autocommits && !hasOutageInTx: // its error is another than that of a failure
+			case isOutage && p.IsProgram:
+				s.IsLong = true
+				hasOutage[o.Server] = true
+			case isOutage && o.Kind == op.Write && !o.Autocommits && !hasOutageInTx: // its error is another than that of a failure
 				hasOutageInTx = true
-			case kind.Then == fault.KeepFailing:
+			case isOutage:
 				s.Shorter = byKind[kind.Prolongs]
 			}
-			scenarios, byKind[kind] = append(scenarios, s), s
+			scenarios = append(scenarios, s)
+			byKind[kind] = s
 		}
 	}
 	return scenarios
 }
 
 func (p planner) withFault(i int, kind *fault.Kind, at op.ID, when string) *Scenario {
-	s := &Scenario{Kind: kind, Subject: p.NameOf(i), When: when, Script: Redeliver, Messages: []int{i}, Faults: []fault.Fault{{Kind: kind, Message: i, Operation: at}}}
+	s := &Scenario{
+		Kind: kind, Subject: p.NameOf(i), When: when,
+		Script: Redeliver, Messages: []int{i}, Faults: []fault.Fault{{Kind: kind, Message: i, Operation: at}},
+	}
 	if p.Method == Requests {
 		s.Script = Request
 	}
@@ -281,7 +308,9 @@ func (p planner) leftoverStateFaults(i int) (scenarios []*Scenario) {
 	}
 	operations := faultTargets(p.Works[i].Handler)
 	if at := slices.IndexFunc(operations, fault.Crash.Fits); at >= 0 {
-		s := p.withFault(i, fault.Crash, operations[at].ID(), fmt.Sprintf("the process crashes as it begins with %s, and another starts beside what %s has left", p.NameOf(i), p.NameOf(i-1)))
+		when := fmt.Sprintf("the process crashes as it begins with %s, and another starts beside what %s has left",
+			p.NameOf(i), p.NameOf(i-1))
+		s := p.withFault(i, fault.Crash, operations[at].ID(), when)
 		s.Kind = fault.Restart
 		scenarios = append(scenarios, s)
 	}
@@ -312,13 +341,18 @@ func (p planner) overlappingMessages(i int) (scenarios []*Scenario) {
 	}
 	add := func(then string, kind *fault.Kind, o op.Operation) {
 		scenarios = append(scenarios, &Scenario{
-			Kind: fault.Overtaking, Subject: p.NameOf(i), When: fmt.Sprintf("%s comes during %s%s", p.NameOf(i+1), o.ID(), then),
-			Script: Overtake, Messages: []int{i}, Swap: i + 1, Faults: []fault.Fault{{Kind: kind, Message: i, Operation: o.ID(), AwaitsNextMessage: true}},
+			Kind:     fault.Overtaking,
+			Subject:  p.NameOf(i),
+			When:     fmt.Sprintf("%s comes during %s%s", p.NameOf(i+1), o.ID(), then),
+			Script:   Overtake,
+			Messages: []int{i},
+			Swap:     i + 1,
+			Faults:   []fault.Fault{{Kind: kind, Message: i, Operation: o.ID(), AwaitsNextMessage: true}},
 		})
 	}
-	w := p.Works[i]
+	bothUseBroker := p.Works[i].Delivery != nil && p.Works[i+1].Delivery != nil
 	// The acknowledgement of the later message may cover the earlier. An early one loses that in any crash.
-	if operations := p.handlerOf(i); len(operations) > 0 && w.Delivery != nil && p.Works[i+1].Delivery != nil && !p.AcksEarly {
+	if operations := p.handlerOf(i); len(operations) > 0 && bothUseBroker && !p.AcksEarly {
 		add(", and the process then crashes", fault.Crash, operations[0])
 	}
 	// The mark of a relay may cover a row that it has not read.
@@ -335,7 +369,10 @@ func (p planner) relayRaces() []*Scenario {
 	if i < 0 {
 		return nil
 	}
-	race := Scenario{Kind: fault.TwoRelays, Subject: p.NameOf(i), When: "the relays of two replicas run at once", Script: RelayRace, Messages: []int{i}}
+	race := Scenario{
+		Kind: fault.TwoRelays, Subject: p.NameOf(i), When: "the relays of two replicas run at once",
+		Script: RelayRace, Messages: []int{i},
+	}
 	return withPauses(race, p.Works[i].FirstRound)
 }
 
@@ -347,7 +384,8 @@ func (p planner) orders() (scenarios []*Scenario) {
 		for _, order := range orders {
 			for at := newest; at >= 0; at-- {
 				order := slices.Insert(slices.Clone(order), at, newest)
-				if longer = append(longer, order); at == newest { // the shorter order has its own trial
+				longer = append(longer, order)
+				if at == newest { // the shorter order has its own trial
 					continue
 				}
 				var numbers []string
@@ -370,8 +408,11 @@ func (p planner) outOfOrderMessages() (scenarios []*Scenario) {
 	for newest := range p.Works {
 		for late := range newest {
 			scenarios = append(scenarios, &Scenario{
-				Kind: fault.Late, Subject: fmt.Sprintf("message %d after %d", late+1, newest+1),
-				When: fmt.Sprintf("%s comes after %s, and should change nothing", p.NameOf(late), p.NameOf(newest)), Script: OutOfOrder, Messages: []int{late, newest},
+				Kind:     fault.Late,
+				Subject:  fmt.Sprintf("message %d after %d", late+1, newest+1),
+				When:     fmt.Sprintf("%s comes after %s, and should change nothing", p.NameOf(late), p.NameOf(newest)),
+				Script:   OutOfOrder,
+				Messages: []int{late, newest},
 			})
 		}
 	}
