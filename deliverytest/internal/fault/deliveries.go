@@ -6,29 +6,50 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
-// This file decides whether an outage goes on until the broker drops its message.
+// This file decides whether an outage goes on until the broker drops the message.
 //
-// Each service should outlast a brief outage. That is the only length which is measured in time, since the question is how long the service
-// pauses. A busy machine adds to each pause, and never shortens one. A backoff stays or grows. So each pause counts only as much as
-// the shortest from there on. If the pauses suffice, the engine repeats the run while no other competes with it.
+// Some brokers drop a message after a limited number of deliveries. A consumer that requeues a
+// failed message without pausing uses up that limit within moments, and so loses the message in
+// even a brief outage. To show that bug, the outage goes on until either the limit is used up or
+// the consumer's pauses add up to briefOutage.
+//
+// This is the only case in which the length of an outage is measured in time, since the question is
+// how long the service pauses. A busy machine makes pauses longer, and never shorter, whereas a
+// real backoff stays equal or grows. Each pause therefore counts only as much as the shortest pause
+// from there on. If the pauses are still long enough, the engine repeats the run while no other run
+// competes for the processor; see [State.HasEndedByTime].
 
-// briefOutage is its length, and highestLimit the most deliveries that a run waits for.
 const (
-	briefOutage      = 10 * time.Second
+	// briefOutage is the length of an outage that every consumer should survive without using up
+	// the broker's delivery limit for its message.
+	briefOutage = 10 * time.Second
+	// maxDeliveryLimit is the highest delivery limit of a broker that an outage tries to use up.
+	// With a higher limit, the outage ends as if the broker never dropped a message.
 	maxDeliveryLimit = 100
 )
 
-// deliveries follows a consumer from the first time that it sends a message back without a delay.
+// deliveries records how often and how quickly a consumer requeues its message during an outage.
+// The record begins with the first requeue for which the consumer asks for no delay.
 type deliveries struct {
-	// requeues holds those times and the later ones, as they would be if the test had skipped no delay. skipped is the sum of those.
+	// requeues holds the time of each requeue. The times are adjusted to what they would have been
+	// if the test had not skipped any redelivery delay.
 	requeues []time.Time
-	skipped  time.Duration
-	// limit is where the broker drops the message. attempts counts those that have failed up to the last requeue, and most those of one delivery.
-	limit          int
-	attempts       int
+	// skipped is the total of the redelivery delays that the consumer asked for and the test
+	// skipped.
+	skipped time.Duration
+	// limit is the number of deliveries after which the broker drops the message, or 0 for no
+	// limit.
+	limit int
+	// attempts is how often the outage had made an operation fail by the time of the latest
+	// requeue.
+	attempts int
+	// maxPerDelivery is the highest number of failed attempts within a single delivery of the
+	// message.
 	maxPerDelivery int
 }
 
+// add records that the consumer has requeued its message at the time now, after the given total
+// number of failed attempts. Delayed requeues are ignored until one has come without a delay.
 func (d *deliveries) add(r op.Requeue, attempts int, now time.Time) {
 	if r.IsDelayed && d.requeues == nil {
 		return
@@ -40,12 +61,17 @@ func (d *deliveries) add(r op.Requeue, attempts int, now time.Time) {
 	d.requeues = append(d.requeues, now.Add(d.skipped))
 }
 
-// areLimited reports whether the broker counts them, and has not dropped the message.
+// mayBeDropped reports whether further requeues would soon make the broker drop the message: the
+// consumer has requeued it, and the broker's delivery limit is not exceeded yet and is at most
+// maxDeliveryLimit.
 func (d *deliveries) mayBeDropped() bool {
 	return len(d.requeues) > 0 && len(d.requeues) <= d.limit && d.limit <= maxDeliveryLimit
 }
 
-// paused returns the time that the consumer has let pass. The pause before its first requeue counts as the shortest.
+// totalPause returns for how long the consumer has paused between its requeues, in total. To
+// discount delays of a busy machine, no pause counts as longer than any later pause: pauses of 1s,
+// 3s and 2s count as 1s, 2s and 2s. The pause before the first requeue cannot be measured, and is
+// taken to equal the shortest pause, so the total in this example is 6s.
 func (d *deliveries) totalPause() (sum time.Duration) {
 	var pause time.Duration
 	for i := len(d.requeues) - 1; i > 0; i-- {

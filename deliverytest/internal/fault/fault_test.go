@@ -26,13 +26,16 @@ var (
 	reply = op.Operation{Kind: op.HTTPResponse, Server: "host", Name: optest.Name("answer to POST host")}
 )
 
+// newState returns a State with the given pending faults, whose outages last for the given number
+// of attempts.
 func newState(attempts int, faults ...Fault) *State {
 	s := &State{Attempts: attempts}
 	s.Add(faults...)
 	return s
 }
 
-// Users store these names in Accept.
+// TestNames pins the name of each kind of fault, and the members of the classes "fault" and
+// "redelivery". Users store these names in calls of Accept, so they must not change.
 func TestNames(t *testing.T) {
 	const (
 		anyFault   = "crash, failure, outage, deadlock, rate limit, lost answer"
@@ -59,7 +62,7 @@ func TestNames(t *testing.T) {
 	}
 }
 
-// TestTable says which steps each row fits. Users store its name.
+// TestTable checks at which operations each kind of fault in Table is tried.
 func TestTable(t *testing.T) {
 	secondWrite := op.Operation{Kind: op.Write, Name: optest.Name("UPDATE c"), MayLoseTx: true}
 	operations := []op.Operation{secondWrite, insert, poll, publish, unconfirmed, transient, unrouted, fetch, send, reply}
@@ -99,7 +102,8 @@ func TestMeet(t *testing.T) {
 		name       string
 		faults     []Fault
 		operations []op.Operation
-		// want has a word for each step, and then what is true of the fault.
+		// want has a word for the effect on each operation, such as "ok" or "fails", followed by a
+		// word for each fact that holds of the State at the end, such as "injected".
 		want string
 	}{
 		{"no fault", nil, []op.Operation{insert, ack}, "ok ok"},
@@ -228,13 +232,19 @@ func TestOutageReachesDeliveryLimit(t *testing.T) {
 	const ms = time.Millisecond
 	constant := func(d time.Duration) func(int) time.Duration { return func(int) time.Duration { return d } }
 	for _, test := range []struct {
-		name  string
+		name string
+		// pause returns how long the consumer waits after the failed attempt with the given number.
 		pause func(attempt int) time.Duration
-		// The consumer sends its message back after each of the first requeues attempts.
+		// requeues is the number of initial attempts after each of which the consumer requeues its
+		// message.
 		requeues int
-		limit    int
-		// attempts is the length of the outage. One that is past the limit has lost the message.
-		attempts   int
+		// limit is the number of deliveries after which the broker drops the message, or 0 for no
+		// limit.
+		limit int
+		// attempts is the expected number of failures until the outage ends. A number above limit
+		// means that the broker has dropped the message.
+		attempts int
+		// endsByTime is the expected result of HasEndedByTime.
 		endsByTime bool
 	}{
 		{"no pause", constant(ms), 99, 20, 21, false},

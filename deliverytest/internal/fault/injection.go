@@ -8,9 +8,9 @@ import (
 
 // A Fault is a kind of fault, and the place in a run at which to inject it.
 type Fault struct {
-	// Kind says what happens.
+	// Kind says what goes wrong, such as a crash or a failed operation.
 	Kind *Kind
-	// Message is the index of the message in whose work the fault is injected.
+	// Message is the index of the test's message during whose handling the fault is injected.
 	Message int
 	// Operation is the operation that meets the fault. It is zero for a fault that the script of
 	// the scenario injects between operations; see [State.Begin].
@@ -20,14 +20,16 @@ type Fault struct {
 	// IsOptional is true if the run may lack the operation, because no fault-free run has shown
 	// what the service does in this scenario.
 	IsOptional bool
-	// IsAtFirst is true if the first operation that has a response takes the place of Operation.
-	// A program may make other operations for a batch than for a single message.
+	// IsAtFirst is true if the fault is injected at whichever operation comes first, in place of
+	// the one that Operation names. Acknowledgements and unconfirmed publishes do not count. This
+	// serves a backlog, since a program may make other operations for a batch than for a single
+	// message.
 	IsAtFirst bool
 	// Lock names a lock that is deleted while the operation is paused, or is "".
 	Lock string
 }
 
-// A Phase says how far a fault has got.
+// A Phase says whether a fault is still to be injected, has been injected, or is over.
 type Phase int
 
 const (
@@ -39,26 +41,30 @@ const (
 	Over
 )
 
-// An Injection follows one fault through its run.
+// An Injection holds a fault, and records what has happened to the fault during one run.
 type Injection struct {
+	// Fault says what to inject, and where.
 	Fault
-	// Phase says how far the fault has got.
+	// Phase says whether the fault is still to be injected, has been injected, or is over.
 	Phase Phase
-	// IsInRelay is true if the operation that has met the fault belongs to a relay.
+	// IsInRelay is true if the fault was injected at an operation of the outbox relay, rather than
+	// at an operation of the handler.
 	IsInRelay bool
-	// HasLaterOperation is true if the same work has used the same server again after the fault.
-	// Only then does an outage differ from a single failure.
+	// HasLaterOperation is true if, after the fault, the service has sent another operation to the
+	// same server as part of the same [op.Work]. Only then does an outage differ from a single
+	// failure.
 	HasLaterOperation bool
 
-	// work is the work whose operation has met the fault.
+	// work is the delivery of a message, or the activity of the relay, during which the fault was
+	// injected. It is nil until then.
 	work *op.Work
 	// server is the server of the operation that has met the fault.
 	server string
 	// failures counts how often the fault has made each operation fail. It is nil before the first failure.
 	failures op.Counts
-	// lastFailure is the time of the latest failure.
+	// lastFailure is the time at which the fault has last made an operation fail.
 	lastFailure time.Time
-	// backoff is the longest time between two failures.
+	// backoff is the longest time between two consecutive failures that the fault has caused.
 	backoff time.Duration
 	// deliveries follows a consumer that sends its message back during an outage.
 	deliveries deliveries
@@ -93,7 +99,8 @@ func (f *Injection) meet(w *op.Work, o op.Operation, attempts int, now time.Time
 			effect = f.Kind.Effect
 		}
 	}
-	if effect.GivesError() && lacksResponse(o) { // nothing can tell the publisher
+	if effect.GivesError() && lacksResponse(o) {
+		// A publisher that asks for no confirmation cannot get an error, so the message is just lost.
 		effect = NoConfirmation.Effect
 	}
 	if effect.GivesError() || effect.Before == op.Lose || effect.Before == op.Misroute {
@@ -122,10 +129,14 @@ func (f *Injection) inject(w *op.Work) Effect {
 	return effect
 }
 
+// isInjected reports whether the fault is no longer pending, and is more than the pause of a race.
 func (f *Injection) isInjected() bool { return f.Phase != Pending && !f.Kind.IsRace() }
 
+// isDown reports whether the fault is an outage that has begun and has not ended yet.
 func (f *Injection) isDown() bool { return f.Phase == Active && f.Kind.Then == KeepFailing }
 
+// recordFailure records that the fault has made the operation o fail at the time now. It ends an
+// outage that has lasted for long enough; attempts is [State.Attempts].
 func (f *Injection) recordFailure(o op.Operation, attempts int, now time.Time) {
 	isFirst := f.failures == nil
 	if isFirst {
@@ -148,11 +159,15 @@ func (f *Injection) endIfDue(attempts int) {
 	switch {
 	case failures < attempts:
 		// The outage goes on, because a bounded retry may still give up.
-	case !d.mayBeDropped(): // the broker will not drop the message, or has dropped it
+	case !d.mayBeDropped():
+		// The broker will not drop the message, or has already dropped it.
 		f.Phase = Over
-	case failures-d.attempts >= max(d.maxPerDelivery+1, attempts-1): // the consumer now retries in place, or lets the broker wait
+	case failures-d.attempts >= max(d.maxPerDelivery+1, attempts-1):
+		// The consumer no longer requeues the message: it now retries within one delivery, or has
+		// the broker delay the redelivery.
 		f.Phase = Over
-	case d.totalPause() >= briefOutage: // the consumer has outlasted the outage
+	case d.totalPause() >= briefOutage:
+		// The consumer has paused for long enough to survive a brief outage.
 		f.Phase = Over
 	}
 }

@@ -13,7 +13,7 @@ type Kind struct {
 	// name, so it never changes. It is empty for a kind that only serves a scenario of another
 	// kind, as a pause serves a race.
 	Name string
-	// Class says which of the wider names in Accept include this kind.
+	// Class says which group names in an Accept, "fault" or "redelivery", include this kind.
 	Class Class
 	// Repeats lists the kinds whose wrong results this kind can show too. An Accept for one of
 	// the listed kinds also covers the same wrong result under this kind.
@@ -52,15 +52,18 @@ type Kind struct {
 	IsAcceptedByName bool
 }
 
-// A Class is a set of kinds that has its own name in Accept.
+// A Class is a group of kinds of fault that an Accept can name with one word, such as "redelivery".
 type Class int
 
 const (
-	// NoClass is the class of a kind that an Accept must name itself.
+	// NoClass marks a kind of fault that belongs to no group, so that an Accept must use the kind's
+	// own name.
 	NoClass Class = iota
-	// Redelivery holds the kinds that make a message come again. It includes [AnyFault].
+	// Redelivery is the class of the faults that make a message come again. It includes all kinds
+	// of the class [AnyFault]. An Accept calls it "redelivery".
 	Redelivery
-	// AnyFault holds the crashes and errors that can meet any service at an operation.
+	// AnyFault is the class of the crashes and errors that can hit an operation of any service. An
+	// Accept calls it "fault".
 	AnyFault
 )
 
@@ -82,19 +85,21 @@ func (k *Kind) IsNamed(name string) bool {
 	return name == k.Name
 }
 
-// An Effect is what happens to one operation. The zero Effect lets the operation pass.
+// An Effect is what a fault does to one operation, such as failing it or holding it back. The zero
+// Effect lets the operation pass.
 type Effect struct {
-	// Before is the verdict on the operation.
+	// Before tells the proxy what to do with the operation before it reaches the server, such as to
+	// pass it on or to fail it.
 	Before op.Verdict
-	// After is the verdict on the operation's response.
+	// After tells the proxy what to do with the server's response to the operation.
 	After op.Verdict
 	// Hang says for how long the operation is held back first.
 	Hang Hang
-	// Then is what else happens.
+	// Then is what the fault does beyond the operation itself, such as killing the process.
 	Then FollowUp
 	// Lock is a lock that is deleted while the operation is paused, or "". It is a copy of [Fault.Lock].
 	Lock string
-	// Remark marks the operation in the trace.
+	// Remark is the text that the trace prints beside the operation, such as "FAILS".
 	Remark string
 }
 
@@ -104,25 +109,29 @@ type Hang int
 const (
 	// NoHang means that the operation is not held back.
 	NoHang Hang = iota
-	// UntilOthersGoOn gives code that does not wait for the operation the time to show its bug,
-	// for example by an acknowledgement that comes too early.
+	// UntilOthersGoOn holds an operation back for long enough that code which wrongly does not wait
+	// for the operation shows its bug, for example by acknowledging the message too early.
 	UntilOthersGoOn
-	// UntilNextMessage lasts until the next message has been sent, and has had time to be stored.
+	// UntilNextMessage holds an operation back until the test has sent the next message, and the
+	// service has had time to store that message.
 	UntilNextMessage
-	// ForOnePeriod lasts for one period of a short loop, since a program may take up its next
-	// message, or a signal, only in such a loop.
+	// ForOnePeriod holds an operation back for about a second, the period of a short polling loop,
+	// since a program may notice its next message, or a signal, only once in each round of such a
+	// loop.
 	ForOnePeriod
 )
 
-// A FollowUp is what happens at the operation of a fault, apart from its verdicts.
+// A FollowUp is what a fault does beyond passing or failing its operation, such as killing the
+// process.
 type FollowUp int
 
 const (
-	// Continue means that nothing else happens.
+	// Continue means that the fault affects only its own operation, and the process goes on.
 	Continue FollowUp = iota
 	// KeepFailing makes the later operations of the same work on the same server fail too.
 	KeepFailing
-	// Kill ends the process when the operation has hung.
+	// Kill kills the process, after the operation has been held back for the time that
+	// [Effect.Hang] says.
 	Kill
 	// Terminate sends SIGTERM to the process before the operation hangs.
 	Terminate
@@ -130,7 +139,8 @@ const (
 	Yield
 )
 
-// IsRace reports whether e only interleaves two processes.
+// IsRace reports whether e only pauses a process so that a second process can race with it. Nothing
+// fails in that case.
 func (e Effect) IsRace() bool { return e.Then == Yield || e.Before == op.Hold }
 
 // IsAmbiguous reports whether the operation takes effect, although its caller gets an error.

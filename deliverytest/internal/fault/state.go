@@ -53,6 +53,7 @@ func (s *State) next() *Injection {
 	return nil
 }
 
+// has reports whether the predicate is holds for any fault of the run.
 func (s *State) has(is func(*Injection) bool) bool {
 	for i := range s.Injections {
 		if is(&s.Injections[i]) {
@@ -62,8 +63,8 @@ func (s *State) has(is func(*Injection) bool) bool {
 	return false
 }
 
-// Meet adds o to w, and returns what happens to o. That is the zero Effect for most operations.
-// An operation meets at most one fault.
+// Meet appends the operation o to the work w, and returns what the faults of the run do to o. The
+// result is the zero Effect for most operations. At most one fault affects an operation.
 func (s *State) Meet(w *op.Work, o op.Operation, now time.Time) Effect {
 	w.Add(o)
 	o = w.Operations[len(w.Operations)-1]
@@ -77,8 +78,9 @@ func (s *State) Meet(w *op.Work, o op.Operation, now time.Time) Effect {
 	return Effect{}
 }
 
-// MeetPoll returns what happens to one round of a background query. The round is not added to w,
-// since a poll counts as an operation only when it finds work.
+// MeetPoll returns what the next pending fault does to one execution of the named background query.
+// Unlike [State.Meet], it adds nothing to w, since a poll counts as an operation only when it finds
+// work.
 func (s *State) MeetPoll(w *op.Work, name op.Name) Effect {
 	if f := s.next(); f != nil && f.isAt(w, name.First()) {
 		return f.inject(w)
@@ -107,7 +109,8 @@ func (s *State) Requeued(r op.Requeue, now time.Time) {
 	}
 }
 
-// Begin records that a script has injected the next fault, which has no operation.
+// Begin marks the next pending fault as injected. A scenario's script calls Begin for a fault that
+// the script itself injects between operations, such as the restart of a broker.
 func (s *State) Begin() { s.next().Phase = Active }
 
 // Skip records that the run goes on without the next fault, since its operation has not come.
@@ -125,7 +128,8 @@ func (s *State) NextMessageSent() {
 	}
 }
 
-// Awaits reports whether the next fault is still to come in w.
+// Awaits reports whether the next pending fault is to be injected during the handling of w's
+// message.
 func (s *State) Awaits(w *op.Work) bool {
 	f := s.next()
 	return f != nil && f.awaits(w)
@@ -137,11 +141,12 @@ func (s *State) AwaitsOperation(w *op.Work) bool { return s.Awaits(w) && !s.next
 // IsPending reports whether any fault is still to come.
 func (s *State) IsPending() bool { return s.next() != nil }
 
-// IsReached reports whether the run has faults, and has reached all of them.
+// IsReached reports whether the run has at least one fault, and none of its faults is still
+// pending.
 func (s *State) IsReached() bool { return len(s.Injections) > 0 && !s.IsPending() }
 
-// IsInjected reports whether an operation has failed or hung, or a process has crashed.
-// The pause of a race does not count.
+// IsInjected reports whether a fault has been injected, so that an operation has failed or hung, or
+// a process has crashed. The pause of a race does not count.
 func (s *State) IsInjected() bool { return s.has((*Injection).isInjected) }
 
 // IsDown reports whether an outage is going on.
@@ -170,8 +175,9 @@ func (s *State) Backoff() (longest time.Duration) {
 	return longest
 }
 
-// HasEndedByTime reports whether an outage has ended only because the consumer seemed to pause
-// for long enough. On a less busy machine, the same consumer might have lost its message.
+// HasEndedByTime reports whether an outage has ended, before the broker's delivery limit was used
+// up, only because the consumer's measured pauses were long enough. A busy machine makes pauses
+// longer, so on a less busy machine the same consumer might have lost its message.
 func (s *State) HasEndedByTime() bool {
 	return s.has(func(f *Injection) bool {
 		d := &f.deliveries
@@ -179,15 +185,17 @@ func (s *State) HasEndedByTime() bool {
 	})
 }
 
-// HasStalled reports whether a program that makes no progress now has shown a bug. In an outage,
-// that is so if the program has not tried again since it lost its session.
+// HasStalled reports whether a lack of progress at this point counts as a bug of the program,
+// rather than as an inconclusive timeout. That is so after a fault with [Kind.MayStall], and during
+// an outage if the program has not retried since it lost its database session.
 func (s *State) HasStalled() bool {
 	f := s.Last()
 	hasNotRetried := f.isDown() && f.isSessionLost && f.failures.Max() == 1
 	return s.IsReached() && (f.Kind.MayStall || hasNotRetried)
 }
 
-// Missed describes a run in which the operation of the last fault has not come.
+// Missed returns the error text for a run in which the service never made the operation at which
+// the last fault was to be injected.
 func (s *State) Missed() string {
 	return fmt.Sprintf("the operation %q of the fault-free run did not come this time, so this scenario shows nothing", s.Last().Operation)
 }

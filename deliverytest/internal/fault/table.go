@@ -11,7 +11,7 @@ var Table = []*Kind{
 	Pause, Hold, Delay,
 }
 
-// The faults that are tried at each operation that they fit.
+// These faults are tried at each operation for which their [Kind.Fits] reports true.
 var (
 	// Crash kills the process before an operation reaches its server.
 	Crash = &Kind{
@@ -47,7 +47,7 @@ var (
 		Repeats:  []*Kind{Crash, Failure, CutConnection},
 		MayStall: true,
 	}
-	// RateLimit answers an HTTP request once with the status 429.
+	// RateLimit rejects an HTTP request once with the status 429.
 	RateLimit = &Kind{
 		Name: "rate limit", Class: AnyFault, Fits: isHTTPRequest, When: "%[1]s gets the status 429 once",
 		Effect: Effect{Before: op.Throttle, Remark: "gets the status 429, TOO MANY REQUESTS"},
@@ -69,7 +69,7 @@ var (
 	}
 )
 
-// The faults in which messages come again, or in another order.
+// These faults deliver messages a second time, or in another order.
 var (
 	// Duplicate delivers a message again right after it was acknowledged.
 	Duplicate = &Kind{Name: "duplicate", Class: Redelivery, IsPlainDuplicate: true}
@@ -77,13 +77,13 @@ var (
 	LateDuplicate = &Kind{Name: "late duplicate", Class: Redelivery}
 	// Order delivers the messages in another order.
 	Order = &Kind{Name: "order"}
-	// Late delivers a message after a later message, where it should change nothing.
+	// Late delivers a message after a newer message. The stale message should then change nothing.
 	Late = &Kind{Name: "late"}
 	// Overtaking gives a program its next message while an operation for the previous message hangs.
 	Overtaking = &Kind{Name: "overtaking", Class: Redelivery}
 )
 
-// The faults in which two replicas run at once.
+// These faults run two replicas of the service at the same time.
 var (
 	// DuplicateRace gives the same message to two replicas.
 	DuplicateRace = &Kind{Name: "duplicate race", Class: Redelivery, RacesHandlers: true}
@@ -98,7 +98,7 @@ var (
 	}}
 )
 
-// The faults that a program meets in production, around its starts and stops.
+// These faults are events of production: a program starts or stops, or its broker changes.
 var (
 	// Backlog starts a program while several messages wait, and makes its first operation slow.
 	Backlog = &Kind{Name: "backlog", Effect: Effect{Hang: ForOnePeriod, Remark: "is SLOW"}}
@@ -108,9 +108,9 @@ var (
 	Shutdown = &Kind{Name: "shutdown", Effect: Effect{
 		Hang: ForOnePeriod, Then: Terminate, Remark: "HANGS for a while, and the process gets SIGTERM",
 	}}
-	// Restart crashes a program, which then starts beside the data of an earlier message. A start
-	// may change data on purpose. This kind has its own name, so that an Accept for such a change
-	// does not hide the wrong results of other crashes.
+	// Restart crashes a program, and starts it again on the data that an earlier message has left.
+	// A program may change data on purpose as it starts. This kind has its own name, so that an
+	// Accept for such a change does not hide the wrong results of other crashes.
 	Restart = &Kind{Name: "restart", Repeats: []*Kind{Crash}}
 	// FirstStart sends a request to a server that is still setting up a new database.
 	FirstStart = &Kind{Name: "first start", Effect: Effect{Remark: "is SLOW, and the port is open"}, SlowsStart: true}
@@ -127,7 +127,8 @@ var (
 	}
 )
 
-// The faults that only change the timing for a scenario of another kind, and so have no name.
+// These faults only change the timing within a scenario of another kind, such as a race. Reports
+// never mention them, so they have no name.
 var (
 	// Pause stops a process before an operation, while the other process of a race goes on.
 	Pause = &Kind{Effect: Effect{Then: Yield, Remark: "PAUSED before this"}}
@@ -149,7 +150,8 @@ func takesEffect(o op.Operation) bool {
 	return o.Autocommits && o.Kind != op.Poll
 }
 
-// holdsWork reports whether a process has unfinished work before o. A relay has none before its poll.
+// holdsWork reports whether a process has unfinished work, which a crash could lose, just before it
+// makes the operation o. That is true of every operation but a relay's poll.
 func holdsWork(o op.Operation) bool { return o.Kind != op.Poll }
 
 // lacksResponse reports whether o is a publish without a confirmation, which can only be lost.
@@ -158,12 +160,18 @@ func lacksResponse(o op.Operation) bool { return o.Risk == op.Unconfirmed }
 // canFail reports whether the caller of o can get an error before o has any effect.
 func canFail(o op.Operation) bool { return !lacksResponse(o) && o.Kind != op.HTTPResponse }
 
+// canStartOutage reports whether a scenario lets an outage begin at the operation o. The operation
+// must be able to return an error, and must not be a relay's poll.
 func canStartOutage(o op.Operation) bool { return holdsWork(o) && canFail(o) }
 
 func mayLoseTx(o op.Operation) bool { return o.MayLoseTx }
 
 func isHTTPRequest(o op.Operation) bool { return o.Kind == op.HTTPRead || o.Kind == op.HTTPWrite }
 
+// isTransient reports whether o is a publish that the broker confirms before it has stored the
+// message durably.
 func isTransient(o op.Operation) bool { return o.Risk == op.Transient }
 
+// needsForeignQueue reports whether o is a confirmed publish that none of the service's own queues
+// takes, so that the message depends on a queue which another service declares.
 func needsForeignQueue(o op.Operation) bool { return o.IsUnrouted && !lacksResponse(o) }

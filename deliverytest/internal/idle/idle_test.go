@@ -15,20 +15,25 @@ const (
 	timeout            = 20 * time.Second
 )
 
-// A process stands for the engine. It tells a tracker what a program does, on a clock of its own.
+// A process simulates a program for a Tracker. It reports statements and responses to the tracker
+// as the engine would, and has a fake clock.
 type process struct {
 	*Tracker
 	*testing.T
-	now    time.Time
+	// now is the current time of the fake clock.
+	now time.Time
+	// isInTx is true between a simulated BEGIN and its COMMIT.
 	isInTx bool
 }
 
+// start returns a simulated process that is starting, in a run with the given profile and mode.
 func start(t *testing.T, profile *Profile, mode Mode) *process {
 	w := &Watch{Profile: profile, Faults: new(fault.State), Mode: mode, Timeout: timeout}
 	return &process{Tracker: w.NewTracker(), T: t, now: time.Unix(1000, 0)}
 }
 
-// learning returns a process that has started, and has made the given statements every second while it was idle.
+// startLearning returns a simulated process in a run that learns. The process has started, and has
+// made each of the given background queries twice, a second apart, while it was idle.
 func startLearning(t *testing.T, backgroundQueries ...string) *process {
 	p := start(t, new(Profile), FaultFree)
 	p.watch.Learn(p.now, func() {})
@@ -45,7 +50,7 @@ func startLearning(t *testing.T, backgroundQueries ...string) *process {
 	return p
 }
 
-// relayHabits returns those of a program whose relay polls every second.
+// relayProfile returns the learned profile of a program whose outbox relay polls every second.
 func relayProfile(t *testing.T) *Profile {
 	p := startLearning(t, poll)
 	p.startWork()
@@ -59,12 +64,15 @@ func relayProfile(t *testing.T) *Profile {
 
 func (p *process) sleep(d time.Duration) { p.now = p.now.Add(d) }
 
+// startWork simulates the arrival of a message.
 func (p *process) startWork() {
 	p.Phase = Working
 	p.Work = op.NewWork(0, false)
 	p.Advances(p.now)
 }
 
+// send tells the tracker that the process sends the named statement or publish, without a response
+// yet.
 func (p *process) send(name string) Request {
 	verb, _, _ := strings.Cut(name, " ")
 	kinds := map[string]op.Kind{
@@ -74,7 +82,8 @@ func (p *process) send(name string) Request {
 	return p.Sends(op.Operation{Kind: kinds[verb], Name: optest.Name(name), Text: name, Shape: name}, p.now)
 }
 
-// does makes a step that returns or changes the given number of rows.
+// execute simulates the named statement or publish together with its response, which returns or
+// changes the given number of rows.
 func (p *process) execute(name string, rows int) Request {
 	p.isInTx = name == "BEGIN" || p.isInTx && name != "COMMIT"
 	req := p.send(name)
@@ -82,6 +91,7 @@ func (p *process) execute(name string, rows int) Request {
 	return req
 }
 
+// wantAwaited fails the test unless AwaitedPoll returns want.
 func (p *process) wantAwaited(want string) {
 	p.Helper()
 	if got := p.AwaitedPoll(false, p.now); got != want {
@@ -89,6 +99,8 @@ func (p *process) wantAwaited(want string) {
 	}
 }
 
+// becomeIdle lets the required silence pass, and fails the test unless the tracker then finds the
+// process idle.
 func (p *process) becomeIdle() {
 	p.Helper()
 	p.wantAwaited("")
@@ -99,7 +111,7 @@ func (p *process) becomeIdle() {
 	p.Phase = Idle
 }
 
-// The next five tests follow the list in the package comment.
+// The next five tests each check one of the conditions for idleness that the package comment lists.
 
 func TestOperationInProgress(t *testing.T) {
 	p := start(t, new(Profile), WithFault)
@@ -140,10 +152,13 @@ func TestPollAfterLastOperation(t *testing.T) {
 	p.wantAwaited(repeat)
 	p.execute(poll, 1)
 	p.wantAwaited(repeat)
-	p.execute(poll, 1) // it has found a row twice without a step, so it has no use for that
+	// The poll finds a row a second time without any operation following, so the row is not work.
+	p.execute(poll, 1)
 	p.wantAwaited("")
 
-	p = start(t, relayProfile(t), FaultFree) // no result will show that the first poll has missed a row
+	// A fault-free run needs two empty polls, since it has no expected final state that would
+	// reveal a row which the first poll has missed.
+	p = start(t, relayProfile(t), FaultFree)
 	p.startWork()
 	p.execute(poll, 0)
 	p.wantAwaited(repeat)
@@ -214,7 +229,8 @@ func TestFollower(t *testing.T) {
 	}
 }
 
-// Users store these names.
+// TestOperationNames checks which statements of a program count as operations, and under which
+// names. Users store these names in calls of Accept.
 func TestOperationNames(t *testing.T) {
 	p := start(t, relayProfile(t), WithFault)
 	var got []string
@@ -226,11 +242,13 @@ func TestOperationNames(t *testing.T) {
 		}
 	}
 	do("SELECT version", insert)
-	p.Work = op.NewWork(0, false) // it takes over a message while it starts
+	// The process takes over a message while it is still starting.
+	p.Work = op.NewWork(0, false)
 	do("SELECT version", "SELECT new", insert)
 	p.startWork()
 	do("BEGIN", poll, "COMMIT", "BEGIN", "SELECT new", mark, "publish t", "COMMIT")
-	// A publish has no session, as the statements of this test have none.
+	// The COMMIT is named after the publish only because the publish and the statements of this
+	// test all have the zero session.
 	const want = "INSERT jobs, SELECT new, UPDATE jobs, publish t, COMMIT after publish t"
 	if got := strings.Join(got, ", "); got != want {
 		t.Errorf("got %s, want %s", got, want)
@@ -279,9 +297,12 @@ func TestPollsWithoutWork(t *testing.T) {
 func TestLateWork(t *testing.T) {
 	for _, test := range []struct {
 		name string
-		// late is what it does ten seconds after its rest, and idle what it does while it is then watched.
+		// late lists the operations that the program makes ten seconds after it became idle.
 		late []string
+		// idle is the statement that the program makes while it is watched after its late work, or
+		// "".
 		idle string
+		// want is the expected description of the resulting profile.
 		want string
 	}{
 		{name: "a read", late: []string{"SELECT other"}},
@@ -328,8 +349,10 @@ func TestLateWork(t *testing.T) {
 func TestSkippedLoop(t *testing.T) {
 	p := startLearning(t)
 	l := p.watch.Learner
+	// The query comes only once while the program is idle, so nothing shows that it belongs to a
+	// loop.
 	l.IsIdle = true
-	p.execute(poll, 0) // it is seen once, so that nothing says that it is a loop
+	p.execute(poll, 0)
 	l.IsIdle = false
 	p.sleep(5 * time.Second)
 	p.startWork()
@@ -344,7 +367,9 @@ func TestSkippedLoop(t *testing.T) {
 }
 
 func TestLoopThatStartsLate(t *testing.T) {
-	for _, isAcknowledged := range []bool{true, false} { // before that, its handler may be waiting for something
+	// A repeated query counts as a loop only after the acknowledgement. Before that, the handler
+	// may be polling for something that it needs.
+	for _, isAcknowledged := range []bool{true, false} {
 		p := startLearning(t)
 		p.startWork()
 		if isAcknowledged {
@@ -401,7 +426,8 @@ func TestHurry(t *testing.T) {
 		}
 	}
 	p.startWork()
-	expect(time.Minute, false, false) // before a fault, it gets no help
+	// Before a fault, Hurry asks for nothing.
+	expect(time.Minute, false, false)
 	p.watch.Faults.Add(fault.Fault{Kind: fault.Crash})
 	p.watch.Faults.Begin()
 	expect(0, true, false)
@@ -411,7 +437,8 @@ func TestHurry(t *testing.T) {
 	expect(time.Minute, true, false)
 }
 
-// A loop that was too slow to be learned is no work, until it finds some.
+// TestUnknownLoop checks that a background loop which was too slow to be learned stops counting as
+// activity once it repeats without an effect, and counts again when it finds work.
 func TestUnknownLoop(t *testing.T) {
 	const flags = "SELECT flags"
 	p := start(t, new(Profile), WithFault)

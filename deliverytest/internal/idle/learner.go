@@ -8,43 +8,71 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
-// A Learner tells the statements that a program makes for a message from those that it makes anyway.
+// This file learns the profile of a program by observing its fault-free runs.
+
+// A Learner builds a program's [Profile] during a fault-free run. It tells the statements that the
+// program makes for a message from the background queries that the program makes anyway.
 //
-// The undisturbed runs have one. They watch the idle program for a second before the
-// first message, which shows each loop with such a period. A slower loop, or work that goes
-// on from memory, shows later: these runs stay alive during the test, and note any work after
-// their end. The test then finds out what it has missed, and begins again.
+// Learning has three stages:
+//
+//   - Before the first message, the run watches the idle program for [ShortPeriod]. Each statement
+//     in that time is a background query.
+//   - While messages are handled, the Learner compares the responses to the background queries with
+//     their responses when idle. A query that finds rows after a message, and later no longer does,
+//     is a relay's poll.
+//   - The program stays alive during the rest of the test. Any work that it does after it seemed
+//     idle is late work, which comes from a slower loop or from a timer or queue in memory. The
+//     test then watches the program for [Learner.Window], gets a better profile from
+//     [Learner.Conclude], and starts over.
 type Learner struct {
-	// IsIdle is set while the program is known to be idle, so that all it does is routine.
+	// IsIdle is true while the program is known to have no work, so that each statement that it
+	// makes is a background query.
 	IsIdle bool
-	// Late is the first work after the program seemed to be done, and LastWork the time of the latest.
-	Late     *LateWork
+	// Late is the first work that the program has done after it seemed to be idle, or nil.
+	Late *LateWork
+	// LastWork is the time of the program's latest write that changed something, or of its latest
+	// publish after it seemed to be idle.
 	LastWork time.Time
 
+	// Profile is the profile that the Learner fills in. The run's [Watch] shares it.
 	*Profile
+	// onLate is called once, when the program first does work after it seemed to be idle.
 	onLate func()
-	began  time.Time
-	// novelty is the time of the last statement with a new shape, and isRepeating reports whether the program has gone on without one.
+	// began is the time at which learning began, which is about when the program started.
+	began time.Time
+	// lastNewShape is the last time at which the program made a migration, or a statement with a
+	// shape that it had not used before.
 	lastNewShape time.Time
-	isRepeating  bool
-	// names holds those of the statements at the start.
+	// isRepeating is true once the program has made a known background query, or has gone on
+	// repeating earlier statements for a while without a new statement and without a write.
+	isRepeating bool
+	// startupNames holds the names of the statements that the program has made while starting. A
+	// statement with a new name counts as progress of the start.
 	startupNames map[op.Name]bool
-	// skipped holds the routines that the run has once ended without.
+	// skipped is true for the shape of each background query that the run has not waited for on
+	// some occasion when it declared the program idle.
 	skipped map[string]bool
-	// idleSince is the time of the last step before the run has last ended a message.
+	// idleSince is the time of the program's last activity before the run most recently declared
+	// the program idle.
 	idleSince time.Time
-	// hasLateLoop reports whether a loop has begun only after the program was watched.
+	// hasLateLoop is true if a background loop has started only after the run had finished watching
+	// the idle program, so that the loop's statement was at first mistaken for work on a message.
 	hasLateLoop bool
 }
 
-// A LateWork is something that a program has done when it seemed to be at rest.
+// A LateWork is an operation that a program has made after the test had declared the program idle.
+// It shows that the test did not wait for long enough.
 type LateWork struct {
+	// Operation is the publish, statement or HTTP request that the program has made late.
 	op.Operation
-	// Silence is the time since the last step that was waited for.
+	// Silence is the time from the last activity that the test had waited for until the late
+	// operation.
 	Silence time.Duration
 }
 
-// Learn makes w learn, from the lasting part of its habits on. onLate is called for the first late work.
+// Learn gives w a [Learner], so that the run adds to the program's profile. The run starts from the
+// part of the profile that [Profile.Lasting] keeps. onLate is called when the program first does
+// work after it seemed to be idle.
 func (w *Watch) Learn(now time.Time, onLate func()) {
 	w.Profile = w.Lasting()
 	w.Learner = &Learner{
@@ -56,7 +84,9 @@ func (w *Watch) Learn(now time.Time, onLate func()) {
 	}
 }
 
-// sees records a publish or a statement.
+// recordRequest updates the profile for a publish, statement or HTTP request that the process t is
+// sending. It records how often the statement comes, and whether it belongs to the program's start,
+// to the work on a message, or to a background loop.
 func (l *Learner) recordRequest(t *Tracker, o op.Operation, now time.Time) {
 	if o.Kind == op.Publish {
 		if t.isAfterWork() {
@@ -66,6 +96,7 @@ func (l *Learner) recordRequest(t *Tracker, o op.Operation, now time.Time) {
 		return
 	}
 	u := l.shapes[o.Shape]
+	// Find out whether the program still does new things, or only repeats itself.
 	switch {
 	case u.role == background:
 		l.isRepeating = true
@@ -84,23 +115,31 @@ func (l *Learner) recordRequest(t *Tracker, o op.Operation, now time.Time) {
 	u.name = o.Name
 	u.last = now
 	u.count++
+	// Derive the statement's role from what the program is doing at the moment.
 	switch {
 	case u.role == background:
+		// A known background query keeps its role, even if it comes during the work on a message.
 	case l.IsIdle:
 		u.role = background
 		u.count = 1
-		u.period = 0 // its use at the start says nothing about its period
+		// Earlier uses of the statement, during the start, say nothing about the period of its
+		// loop.
+		u.period = 0
 	case t.Work == nil:
 		u.role = atStart
 	case t.Phase == Working:
 		u.role = inWork
 	case t.isAfterWork() && (u.role == inWork || state.IsOutbox(o.Name.Target) && !l.HasPoll()):
+		// The program seemed idle, but repeats a statement of its work, or uses an outbox although
+		// no poll is known.
 		l.recordLateWork(o, now)
 	}
 	l.shapes[o.Shape] = u
 }
 
-// seesResponse records the answer to a statement that has succeeded.
+// recordResponse updates the profile with the response to a successful statement or HTTP request.
+// It records what the statement returns when there is no work, and whether this response differs
+// from that. A write that changes rows after the process seemed idle is recorded as late work.
 func (l *Learner) recordResponse(t *Tracker, o op.Operation, response op.Response, now time.Time) {
 	u := l.shapes[o.Shape]
 	if u.role == inWork && u.detectLateLoop(t, o, response, now) {
@@ -119,12 +158,16 @@ func (l *Learner) recordResponse(t *Tracker, o op.Operation, response op.Respons
 	if u.behavior == constant && (rowCountDiffers || u.showsWork(response)) {
 		u.behavior = changed
 	}
-	if response.Rows < u.idleResponse.Rows { // it was first seen when it found work
+	// The response that was taken for the idle response had more rows, so it had in fact found
+	// work.
+	if response.Rows < u.idleResponse.Rows {
 		u.idleResponse = &response
 	}
 	l.shapes[o.Shape] = u
 	switch {
-	case rowCountDiffers && u.mayFindWork() && l.skipped[o.Shape]: // an earlier message may have ended too soon
+	case rowCountDiffers && u.mayFindWork() && l.skipped[o.Shape]:
+		// A query that the run did not wait for has found work, so the run may have declared the
+		// program idle too soon after an earlier message.
 		l.recordLateWork(o, now)
 	case u.role != background && (o.Kind == op.Write || o.Kind == op.HTTPWrite) && response.Rows > 0:
 		l.LastWork = now
@@ -134,8 +177,10 @@ func (l *Learner) recordResponse(t *Tracker, o op.Operation, response op.Respons
 	}
 }
 
-// isLoop is told the answer to a step. It reports whether that goes on without an effect, long after the acknowledgement.
-// It then belongs to a loop that has started late, as on a busy machine.
+// detectLateLoop records a response to a statement that was taken for work on a message. It reports
+// whether the statement keeps repeating, with the same response and no effect, long after the
+// message was acknowledged. Such a statement belongs to a background loop that started late, as can
+// happen on a busy machine.
 func (u *usage) detectLateLoop(t *Tracker, o op.Operation, response op.Response, now time.Time) bool {
 	isSame := u.latestResponse != nil &&
 		response.Rows == u.latestResponse.Rows && response.Digest == u.latestResponse.Digest &&
@@ -148,9 +193,12 @@ func (u *usage) detectLateLoop(t *Tracker, o op.Operation, response op.Response,
 	return u.unchangedCount >= 2 && now.Sub(u.unchangedSince) > 2*ShortPeriod
 }
 
-// isAfterWork reports whether the process is taken to be done with a message.
+// isAfterWork reports whether the process has handled a message, and the test has since declared
+// the process idle.
 func (t *Tracker) isAfterWork() bool { return t.Work != nil && t.Phase == Idle }
 
+// recordLateWork stores o in l.Late and calls l.onLate, if o is the first operation that the
+// program has made after it seemed to be idle.
 func (l *Learner) recordLateWork(o op.Operation, now time.Time) {
 	if l.Late == nil {
 		l.Late = &LateWork{o, now.Sub(l.idleSince)}
@@ -158,6 +206,9 @@ func (l *Learner) recordLateWork(o op.Operation, now time.Time) {
 	}
 }
 
+// recordIdle updates the profile when the run declares the process t idle. It notes which
+// background queries the run has not waited for, and classifies each query whose response has
+// changed as a relay's poll or as a gauge.
 func (l *Learner) recordIdle(t *Tracker) {
 	l.idleSince = t.Last
 	polls := l.polls()
@@ -169,12 +220,16 @@ func (l *Learner) recordIdle(t *Tracker) {
 	}
 }
 
-// HasSettled reports whether a program that has been ready since the given time has since been for long enough without a new statement.
+// HasSettled reports whether a program has finished initializing: twice [Settling] has passed since
+// the time ready, at which the program became ready, and also since the program's last new
+// statement.
 func (l *Learner) HasSettled(ready, now time.Time) bool {
 	return min(now.Sub(ready), now.Sub(l.lastNewShape)) > 2*Settling
 }
 
-// AdoptPolls reports whether a program that is starting only repeats itself. It then takes those statements for its polls.
+// AdoptPolls reports whether a program that is still starting only repeats its earlier statements.
+// If so, AdoptPolls records the statements that repeat at intervals of at least [Settling] as polls
+// for which each run must wait.
 func (l *Learner) AdoptPolls() bool {
 	for shape, u := range l.shapes {
 		if l.isRepeating && u.count > 1 && u.period >= Settling {
@@ -186,10 +241,13 @@ func (l *Learner) AdoptPolls() bool {
 	return l.isRepeating
 }
 
-// Window returns for how long to watch the program after its late work, or 0 if that would show nothing new.
+// Window returns for how long to watch the program after its late work, in order to find the loop
+// that has done the work. It returns 0 if watching would show nothing new, because the late work
+// was a publish, or the loop is already known. l.Late must not be nil.
 //
-// If the work came from a loop, the loop has a period of at most the age of the program, and will
-// go on without finding anything. So the statements of the first such window without work are its polls.
+// If the work came from a loop, the loop's period is at most the age of the program, and the loop
+// will go on polling without finding anything. So the statements in the first window of that length
+// without work are the loop's polls.
 func (l *Learner) Window(now time.Time) time.Duration {
 	if l.Late.Kind == op.Publish || l.hasSkippedLoop() {
 		return 0
@@ -197,7 +255,8 @@ func (l *Learner) Window(now time.Time) time.Duration {
 	return now.Sub(l.began)*5/4 + ShortPeriod
 }
 
-// hasSkippedLoop reports whether a loop that was not waited for has found work, or has begun late.
+// hasSkippedLoop reports whether a known loop explains the late work: either a background query
+// that the run did not wait for has found work, or a loop has started late.
 func (l *Learner) hasSkippedLoop() bool {
 	for shape, isSkipped := range l.skipped {
 		if isSkipped && l.shapes[shape].mayFindWork() {
@@ -207,7 +266,12 @@ func (l *Learner) hasSkippedLoop() bool {
 	return l.hasLateLoop
 }
 
-// Conclude returns the habits that explain the late work, given the window and the time at which the last one has begun.
+// Conclude returns a new profile that explains the program's late work. window is the result of
+// [Learner.Window], and since is the time at which the last such window began.
+//
+// Each statement that the program made in that window becomes a poll for which runs must wait. If
+// no loop explains the late work, the program is taken to work from a timer or queue in memory, and
+// the new profile makes runs wait for a longer silence.
 func (l *Learner) Conclude(window time.Duration, since time.Time) *Profile {
 	hasLoop := window == 0 && l.hasSkippedLoop()
 	for shape, u := range l.shapes {

@@ -11,57 +11,102 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
-// A role says when a program makes a statement.
+// This file defines the learned profile of a program, and derives from it the polls that a run
+// waits for.
+
+// A role says when a program makes a statement: as it starts, for a message, or in the background.
 type role int
 
 const (
-	unseen     role = iota
-	atStart         // it is no step
-	inWork          // it is a step
-	background      // it is no step, and may be the poll of a relay
+	// unseen is the role of a statement that the fault-free runs have not seen, or have not
+	// classified.
+	unseen role = iota
+	// atStart is the role of a statement that the program makes as it starts, such as a migration.
+	// The statement does not count as an operation, and gets no faults.
+	atStart
+	// inWork is the role of a statement that the program makes for a message. The statement counts
+	// as an operation, at which faults can be injected.
+	inWork
+	// background is the role of a statement that the program makes even without a message, such as
+	// a health check or the poll of an outbox relay. It does not count as work on a message.
+	background
 )
 
-// A usage is what is known of the statements with one shape.
+// A usage holds what has been learned about all statements with one shape, that is, with the same
+// text apart from their values.
 type usage struct {
+	// name is the verb and the table of the statement, such as "SELECT outbox".
 	name op.Name
+	// role says whether the program makes the statement as it starts, for a message, or in the
+	// background.
 	role role
-	// count is the number of times that it was made, and last the latest. period is the longest interval.
-	count  int
-	last   time.Time
+	// count is the number of times that the program has made the statement.
+	count int
+	// last is the time at which the program has most recently made the statement.
+	last time.Time
+	// period is the longest interval between two consecutive executions of the statement.
 	period time.Duration
-	// idle is its answer when there is nothing to do, and latest the last one. Both are nil before the first.
-	idleResponse   *op.Response
+	// idleResponse is what the statement returns when the program has no work. It is nil before the
+	// first response.
+	idleResponse *op.Response
+	// latestResponse is the most recent response to the statement. It is nil before the first
+	// response.
 	latestResponse *op.Response
-	// hasCounted reports whether the number of its rows has changed. Otherwise their content tells whether there is work.
+	// hasRowCountChanged is true if the statement has returned different numbers of rows. The
+	// number of rows then tells whether the statement has found work. Otherwise the content of the
+	// rows tells, as for SELECT count(*).
 	hasRowCountChanged bool
-	behavior           behavior
-	// isSlowPoll is set for a routine that a run must wait for, whatever its period.
+	// behavior says how the responses to the statement have changed after messages. It tells a
+	// relay's poll from other background queries.
+	behavior behavior
+	// isSlowPoll is true for a background query that a run must wait for however long its period
+	// is, unless another query is known to be the relay's poll.
 	isSlowPoll bool
-	// futile counts how often in a row it has had the same answer as a step, and futileSince is the first of those times.
+	// unchangedCount is how many times in a row the statement has got the same response again,
+	// without any effect, after the current message was acknowledged.
 	unchangedCount int
+	// unchangedSince is the time of the first of the identical responses that unchangedCount
+	// counts.
 	unchangedSince time.Time
 }
 
-// A finding is what the answers to a routine have shown.
+// A behavior says how the responses to a background query change when the program handles a
+// message.
 type behavior int
 
 const (
+	// constant means that the background query has always got the same response, as a health check
+	// does.
 	constant behavior = iota
-	changed           // a message has changed it, and the program has not come to rest since
-	relay             // it was as before by then, so the program has done the work that it found
-	gauge             // it has stayed changed, as a statistic does
+	// changed means that the response to the background query has changed, and that the program has
+	// not become idle since. The query will then turn out to be a relay's poll or a gauge.
+	changed
+	// relay means that the response to the background query changed after a message, and had
+	// changed back when the program became idle. So the query finds work that the program then
+	// does.
+	relay
+	// gauge means that the response to the background query changed after a message, and stayed
+	// changed when the program became idle, as the response to a query for statistics does.
+	gauge
 )
 
+// isRelay reports whether the statement is a background query with which an outbox relay has found
+// work.
 func (u usage) isRelay() bool { return u.role == background && u.behavior == relay }
 
+// isFrequent reports whether the statement has been repeated, and always within twice
+// [ShortPeriod].
 func (u usage) isFrequent() bool { return u.count > 1 && u.period < 2*ShortPeriod }
 
-// mayFindWork reports whether u is the poll of a relay, or may turn out to be.
+// mayFindWork reports whether the statement is the poll of an outbox relay, or is a background
+// query whose response has changed, and which may therefore turn out to be such a poll.
 func (u usage) mayFindWork() bool {
 	return u.isRelay() || u.role == background && u.behavior == changed
 }
 
-// showsWork reports whether a is another answer than the idle one.
+// showsWork reports whether response, compared with what the statement returns when the program is
+// idle, shows that there is work: it has more rows, or, if the number of rows never changes, other
+// content.
 func (u usage) showsWork(response op.Response) bool {
 	if u.idleResponse == nil {
 		return false
@@ -69,7 +114,9 @@ func (u usage) showsWork(response op.Response) bool {
 	return response.Rows > u.idleResponse.Rows || !u.hasRowCountChanged && response.Digest != u.idleResponse.Digest
 }
 
-// whenIdle returns u after the program has come to rest.
+// whenIdle returns u updated for the moment at which the program becomes idle. A query whose
+// response had changed becomes a gauge if its latest response still shows the change, and a relay's
+// poll otherwise.
 func (u usage) whenIdle() usage {
 	if u.behavior == changed {
 		if u.showsWork(*u.latestResponse) {
@@ -81,28 +128,37 @@ func (u usage) whenIdle() usage {
 	return u
 }
 
-// readsOutbox reports whether u is a loop that may find work in an outbox after a fault, and does not just clean it up.
+// readsOutbox reports whether the statement is a repeated background query on a table that is named
+// like an outbox. Such a query may find work after a fault. A DELETE does not count, since it only
+// cleans up.
 func (u usage) readsOutbox() bool {
 	return u.role == background && u.count > 1 && state.IsOutbox(u.name.Target) && u.name.Verb != "DELETE"
 }
 
-// Profile holds what the undisturbed runs have learned about a program.
+// A Profile holds what the fault-free runs have learned about a program: which statements it makes
+// in the background, and how long it takes to finish its work. Scenarios use it to tell when the
+// program is idle.
 type Profile struct {
+	// shapes maps the shape of each statement, which is its text without values, to what is known
+	// about the statement.
 	shapes map[string]usage
-	// lag is how long it goes on working from memory after it seems to be done.
+	// lag is for how long the program may be silent before it resumes work from a timer or queue in
+	// memory. It is 0 if no such work has been seen.
 	lag time.Duration
-	// AckDelay is the longest time from its last step to an acknowledgement, as with periodic commits.
+	// AckDelay is the longest observed time from the program's last operation to its
+	// acknowledgement. It is long for a consumer that commits its offsets periodically.
 	AckDelay time.Duration
 }
 
-// Clone returns a copy of h.
+// Clone returns a copy of p that later learning does not change.
 func (p *Profile) Clone() *Profile {
 	clone := *p
 	clone.shapes = maps.Clone(p.shapes)
 	return &clone
 }
 
-// Lasting returns what another undisturbed run should start from.
+// Lasting returns the part of p from which a new fault-free run starts learning: the background
+// queries, and the time for which the program may delay work in memory.
 func (p *Profile) Lasting() *Profile {
 	lasting := &Profile{shapes: map[string]usage{}, lag: p.lag}
 	for shape, u := range p.shapes {
@@ -114,6 +170,7 @@ func (p *Profile) Lasting() *Profile {
 	return lasting
 }
 
+// has reports whether the predicate is holds for any statement in the profile.
 func (p *Profile) has(is func(usage) bool) bool {
 	for _, u := range p.shapes {
 		if is(u) {
@@ -123,27 +180,33 @@ func (p *Profile) has(is func(usage) bool) bool {
 	return false
 }
 
-// IsRelay reports whether a relay has found work with the statement of the given shape.
+// IsRelay reports whether the statement with the given shape is a poll with which the program's
+// outbox relay has found work.
 func (p *Profile) IsRelay(shape string) bool { return p.shapes[shape].isRelay() }
 
-// ReadsOutbox reports whether a loop reads an outbox, whatever it has found there.
+// ReadsOutbox reports whether a background loop of the program queries a table that is named like
+// an outbox, whether or not the loop has ever found work there.
 func (p *Profile) ReadsOutbox() bool { return p.has(usage.readsOutbox) }
 
-// MayRelay reports whether the program has a relay, perhaps one that has found nothing so far.
+// MayRelay reports whether the program has an outbox relay that has found work, or a background
+// loop that reads an outbox table and so may be a relay.
 func (p *Profile) MayRelay() bool { return p.has(usage.isRelay) || p.ReadsOutbox() }
 
-// HasStart reports whether the program makes a statement only as it starts.
+// HasStart reports whether the program has a statement that it makes only as it starts, such as a
+// migration.
 func (p *Profile) HasStart() bool { return p.has(func(u usage) bool { return u.role == atStart }) }
 
-// HasPoll reports whether a run waits for any loop.
+// HasPoll reports whether the program has a background query that a run must wait for before it
+// declares the program idle.
 func (p *Profile) HasPoll() bool { return len(p.polls()) > 0 }
 
-// IsPolled reports whether a relay finds its work in a table.
+// IsPolled reports whether the program's outbox relay finds its work by polling the given table.
 func (p *Profile) IsPolled(table string) bool {
 	return p.has(func(u usage) bool { return u.isRelay() && u.name.Target == table })
 }
 
-// BackgroundQueries returns the statements that a program makes while it is idle.
+// BackgroundQueries returns the statements that the program makes while it is idle, as operations
+// of the kind [op.Poll], in no particular order.
 func (p *Profile) BackgroundQueries() (queries []op.Operation) {
 	for shape, u := range p.shapes {
 		if u.role == background {
@@ -153,18 +216,25 @@ func (p *Profile) BackgroundQueries() (queries []op.Operation) {
 	return queries
 }
 
-// polls returns the shapes that must come round before a program is at rest, in order.
+// polls returns the sorted shapes of the background queries that must run again after the program's
+// last operation before the program counts as idle.
 func (p *Profile) polls() (shapes []string) {
 	hasRelay := p.has(usage.isRelay)
 	for shape, u := range p.shapes {
 		switch {
 		case u.role != background:
+			// Only background queries are waited for.
 		case u.mayFindWork():
 			shapes = append(shapes, shape)
-		case u.isFrequent() && u.name.Verb == "DELETE": // the result would depend on whether it has come
+		case u.isFrequent() && u.name.Verb == "DELETE":
+			// Without waiting for a frequent cleanup, the final state would depend on whether the
+			// cleanup happened to have run.
 			shapes = append(shapes, shape)
-		case hasRelay: // the others check its health, or are parts of the same round
-		case u.isSlowPoll, u.readsOutbox(), u.isFrequent(): // it may find work after a fault
+		case hasRelay:
+			// The relay's poll is known, so the other background queries are health checks, or
+			// belong to the same round as that poll.
+		case u.isSlowPoll, u.readsOutbox(), u.isFrequent():
+			// The query has found no work so far, but may find some after a fault.
 			shapes = append(shapes, shape)
 		}
 	}
@@ -172,7 +242,8 @@ func (p *Profile) polls() (shapes []string) {
 	return shapes
 }
 
-// period returns that of the slowest poll.
+// period returns the longest period among the background queries that a run waits for, or 0 if
+// there are none.
 func (p *Profile) period() (longest time.Duration) {
 	for _, shape := range p.polls() {
 		longest = max(longest, p.shapes[shape].period)
@@ -180,7 +251,9 @@ func (p *Profile) period() (longest time.Duration) {
 	return longest
 }
 
-// String says what a run waits for, if that takes long.
+// String tells the user what makes each run slow, such as
+// "the poll SELECT jobs, which comes every 10s". It returns "" if a run has nothing slow to wait
+// for.
 func (p *Profile) String() string {
 	var waits []string
 	for _, shape := range p.polls() {

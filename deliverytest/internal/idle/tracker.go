@@ -6,69 +6,102 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
-// A Phase is a part of the life of a process.
+// This file follows the activity of one process, and decides when that process is idle.
+
+// A Phase says whether a process of the service is starting, idle, working or has ended.
 type Phase int
 
 const (
-	Starting Phase = iota // its statements are no steps
+	// Starting means that the process is not ready yet. Its statements do not count as operations,
+	// unless they are known to be work on a message.
+	Starting Phase = iota
+	// Idle means that the process is ready, and is not known to be working on a message.
 	Idle
+	// Working means that the process has been given work, and has not been declared idle since.
 	Working
+	// Ended means that the process has exited, or that the test has stopped it.
 	Ended
 )
 
-// A Tracker follows one process. It sorts the statements of a program into steps and polls.
+// A Tracker follows the activity of one process, in order to tell when the process is idle. It
+// sorts the statements of a program into work on a message, background queries, and statements of
+// the start.
 //
-// The handler and the relay of a program run at the same time, so a step must have a name that
-// does not depend on the other's progress. BEGIN is therefore no step, since nothing tells whose
-// it is, and COMMIT is named after the step before it.
+// The handler and the relay of a program run at the same time, so the name of an operation must not
+// depend on how far the other has got. BEGIN therefore does not count as an operation, since
+// nothing tells whether the handler or the relay sent it, and COMMIT is named after the operation
+// before it.
 type Tracker struct {
+	// Phase says whether the process is starting, idle, working or has ended.
 	Phase Phase
-	// Work is what it is doing, or has done last. It is nil before the first.
+	// Work records the operations for the message that the process is handling, or has handled
+	// last. It is nil before the first message.
 	Work *op.Work
-	// IsStandby is set for the second process of a race between programs.
+	// IsStandby is true for the second replica in a race of an end-to-end test.
 	IsStandby bool
-	// Events counts all that it has done, and Last is the time of the latest.
+	// Events counts the activities of the process, such as finished operations. If the count is
+	// unchanged between two moments, the process has done no work in between.
 	Events int
-	Last   time.Time
-	// Acknowledged is the value of Events when its messages were last found to be acknowledged.
+	// Last is the time of the latest activity that Events counts.
+	Last time.Time
+	// Acknowledged is the value that Events had when the brokers last confirmed that the process
+	// had acknowledged all of its messages.
 	Acknowledged int
 
+	// watch is the state that all processes of the run share, including the learned profile.
 	watch *Watch
-	// busy counts the steps that are under way.
-	busy         int
+	// busy counts the operations that the process has sent, and whose responses have not arrived
+	// yet.
+	busy int
+	// transactions holds the open transaction of each of the process's database sessions.
 	transactions map[op.Session]transaction
-	// rounds has an entry for the shape of each statement that it has made, and that is no step.
+	// rounds counts the recent executions of each statement that is not work on a message, such as
+	// a poll. The key is the statement's shape.
 	rounds map[string]round
-	// unknown holds what it has done with each shape that the undisturbed run has not seen.
+	// unknown holds the latest execution of each statement that the fault-free runs have not seen.
+	// The key is the statement's shape.
 	unknown map[string]repetition
-	// expired is the last time that its messages were taken from it, or the end of a time in which they must not be.
+	// lastExpiry is the last time at which [Tracker.Hurry] asked the broker to take back the
+	// process's unacknowledged messages. [Tracker.MissesResponse] sets it to a future time, to
+	// postpone the next expiry.
 	lastExpiry time.Time
 }
 
-// A transaction is one that a program has open.
+// A transaction describes a database transaction that a program has begun and not yet ended.
 type transaction struct {
-	// lastOperation is the name of its latest step, if it has one.
+	// lastOperation is the name of the latest operation in the transaction, or "" if there is none
+	// yet. The COMMIT is named after it.
 	lastOperation string
-	// hasClaim reports whether a poll has found work in it.
+	// hasClaim is true if a relay's poll has found work within the transaction.
 	hasClaim bool
 }
 
-// A round counts how often a statement has come since an event of its process, and how often it has found nothing.
+// A round counts the executions of one background query since the latest activity of its process.
 type round struct {
+	// event is the value of [Tracker.Events] for which the counts hold. They start again from 0
+	// when that value changes.
 	event int
+	// count is how often the process has sent the query since its latest activity.
 	count int
+	// empty is how often the query has found no work since the latest activity of the process.
 	empty int
 }
 
-// A repetition follows a statement that may belong to a loop which is too slow to have been learned.
+// A repetition records the latest execution of a statement that the learned profile lacks. The
+// statement may belong to a background loop that is too slow for the fault-free runs to have seen
+// it.
 type repetition struct {
+	// response is the latest response to the statement.
 	response op.Response
-	at       time.Time
-	// isFutile is set while it comes slowly, changes nothing, and has the same answer each time.
+	// at is the time of the latest response to the statement.
+	at time.Time
+	// isIdleLoop is true if the statement has come again after more than [ShortPeriod], and since
+	// then has changed nothing and has always got the same response. It is then treated as a
+	// background query.
 	isIdleLoop bool
 }
 
-// NewTracker returns the tracker for a process that is starting.
+// NewTracker returns a tracker for a new process of the run, in the phase [Starting].
 func (w *Watch) NewTracker() *Tracker {
 	return &Tracker{
 		watch:        w,
@@ -78,46 +111,63 @@ func (w *Watch) NewTracker() *Tracker {
 	}
 }
 
-// Acts records that the process has done something that may lead to more.
+// Acts records that the process has done something at the time now that may lead to further work,
+// so that the wait for the process to become idle starts again.
 func (t *Tracker) Acts(now time.Time) {
 	t.Events++
 	t.Last = now
 }
 
-// Advances also records that the run has got further.
+// Advances records an activity of the process, as [Tracker.Acts] does, and also records it as
+// progress of the run, which postpones the run's timeout.
 func (t *Tracker) Advances(now time.Time) {
 	t.Acts(now)
 	t.watch.Progress = now
 }
 
-// Acknowledges is told of each acknowledgement on a broker.
+// Acknowledges records that the process sends an acknowledgement to a broker. A run that is
+// learning uses this to measure [Profile.AckDelay].
 func (t *Tracker) Acknowledges(now time.Time) {
 	if w := t.watch; w.Learner != nil && t.Work != nil {
 		w.AckDelay = max(w.AckDelay, now.Sub(t.Last))
 	}
 }
 
-// A Request is a publish or a statement that waits for its answer.
+// A Request is a publish, statement or HTTP request that a process has sent, with the
+// classification that [Tracker.Sends] has given it. The caller passes it to [Tracker.Receives] with
+// the response.
 type Request struct {
+	// Operation is the publish, statement or HTTP request that the process has sent.
 	op.Operation
-	// IsWork reports whether it belongs to the work of a program, IsBackground whether the program makes it anyway, and IsOfStart whether it does so as it starts.
-	IsWork       bool
+	// IsWork is true if the request is part of the program's work on a message.
+	IsWork bool
+	// IsBackground is true if the request is a background query, which the program makes even
+	// without a message.
 	IsBackground bool
-	IsOfStart    bool
-	event        int
+	// IsOfStart is true if the request is neither work on a message nor a background query. That is
+	// mostly a statement of the program's start, but also a BEGIN.
+	IsOfStart bool
+	// event is the value of [Tracker.Events] when the request was sent. It shows whether the
+	// process has done anything else before the response arrived.
+	event int
 }
 
-// PollName returns the name of a routine as a step.
+// PollName returns the name that a background query has when it counts as an operation, such as
+// "poll SELECT outbox".
 func (req Request) PollName() op.Name {
 	name := req.Name
 	name.IsPoll = true
 	return name
 }
 
-// Sends is told of each publish, and of each statement and request by HTTP of a program.
+// Sends records that the process sends o, and classifies o as work on a message, as a background
+// query, or as part of the start. The engine calls Sends for each publish, and for each statement
+// and HTTP request of a program.
 func (t *Tracker) Sends(o op.Operation, now time.Time) Request {
 	req := Request{Operation: o, event: t.Events}
-	req.IsOutsideTx = false // that may be the transaction of a relay
+	// A transaction that is open on another connection may be the relay's, so it says nothing about
+	// this statement.
+	req.IsOutsideTx = false
 	if l := t.watch.Learner; l != nil && !o.IsTxControl() {
 		l.recordRequest(t, o, now)
 	}
@@ -126,16 +176,25 @@ func (t *Tracker) Sends(o op.Operation, now time.Time) Request {
 	case o.Kind == op.Publish:
 		req.IsWork = true
 	case o.IsTxControl():
+		// COMMIT and ROLLBACK are work only if their transaction contains an operation, after which
+		// they are named.
 		last := t.transactions[o.Session].lastOperation
 		req.Name.After = last
 		req.IsWork = last != ""
 	case t.Work == nil, role == background, role == atStart:
 		req.IsBackground = role == background
-	case role == unseen && t.watch.Learner != nil && t.Phase == Idle && o.IsStatement(): // the learner notices if it is work
-	case t.unknown[o.Shape].isIdleLoop: // it must not keep the process from its rest
+	case role == unseen && t.watch.Learner != nil && t.Phase == Idle && o.IsStatement():
+		// A new statement between two messages is not counted as an operation. If it does work, the
+		// learner records it as late work.
+	case t.unknown[o.Shape].isIdleLoop:
+		// A slow loop that finds nothing must not keep the process from becoming idle.
 		req.IsBackground = true
-		t.Work.Counts[o.Name]++ // unless that is waiting for a lease
-	default: // after a restart, the message can come before Start has returned
+		// The statement is still counted, because it may be a retry that waits for a lease to end.
+		// Hurry detects such retries by their count.
+		t.Work.Counts[o.Name]++
+	default:
+		// After a restart, the message can be redelivered before Start has returned. A statement
+		// that is known to be work therefore counts even while the process is starting.
 		req.IsWork = t.Phase != Starting || role == inWork
 	}
 	req.IsOfStart = !req.IsWork && !req.IsBackground
@@ -149,6 +208,8 @@ func (t *Tracker) Sends(o op.Operation, now time.Time) Request {
 	return req
 }
 
+// roundOf returns how often the statement with the given shape has run since the latest activity of
+// the process.
 func (t *Tracker) roundOf(shape string) round {
 	if r := t.rounds[shape]; r.event == t.Events {
 		return r
@@ -156,7 +217,9 @@ func (t *Tracker) roundOf(shape string) round {
 	return round{event: t.Events}
 }
 
-// Receives is told the answer to any request. It reports whether that is a poll which has found work.
+// Receives records the response to a request that [Tracker.Sends] has returned. It reports whether
+// the request is a relay's poll that has found work. The first such poll is added to t.Work as an
+// operation.
 func (t *Tracker) Receives(req Request, response op.Response, now time.Time) (hasFoundWork bool) {
 	isDataStatement := req.IsStatement() && !req.IsTxControl()
 	if l := t.watch.Learner; l != nil && (isDataStatement || req.IsHTTP()) && !response.HasFailed {
@@ -173,11 +236,14 @@ func (t *Tracker) Receives(req Request, response op.Response, now time.Time) (ha
 		t.Acts(now)
 		tx.lastOperation = req.Name.String()
 	case response.HasFailed, !req.IsBackground:
+		// Only a successful background query says whether there is work.
 	case req.event == t.Events && (response.Rows == 0 || u.isRelay() && !u.showsWork(response)):
+		// The query has found no work, and the process has done nothing since it sent the query.
 		current := t.roundOf(req.Shape)
 		current.empty++
 		t.rounds[req.Shape] = current
 	case u.mayFindWork() && u.showsWork(response) && t.Work != nil:
+		// The relay's poll has found work.
 		tx.hasClaim = true
 		hasFoundWork = true
 		if t.Work.Counts[req.PollName()] == 0 {
@@ -193,27 +259,34 @@ func (t *Tracker) Receives(req Request, response op.Response, now time.Time) (ha
 	return hasFoundWork
 }
 
+// followUnknown records the response to a statement that the learned profile lacks, in order to
+// recognize a slow background loop: a statement that repeats after more than [ShortPeriod], with
+// the same response and no effect.
 func (t *Tracker) followUnknown(req Request, response op.Response, now time.Time) {
 	last := t.unknown[req.Shape]
 	hasNoEffect := !response.HasFailed && (response.Rows == 0 || req.Kind != op.Write && !req.Autocommits)
 	isSame := !last.at.IsZero() && response == last.response
 	isIdleLoop := hasNoEffect && isSame && (last.isIdleLoop || now.Sub(last.at) > ShortPeriod)
 	t.unknown[req.Shape] = repetition{response, now, isIdleLoop}
-	if last.isIdleLoop && !isIdleLoop { // it has found work
+	// The loop was idle and has now found work, which counts as an activity of the process.
+	if last.isIdleLoop && !isIdleLoop {
 		t.Acts(now)
 	}
 }
 
-// MissesResponse records that the process may wait for an answer for the given time, with its message in its hands.
+// MissesResponse records that the test withholds a response, so that the process may wait for the
+// given delay without acknowledging its message. The run's timeouts grow by the delay, and the
+// broker is not asked to take the message back meanwhile.
 func (t *Tracker) MissesResponse(delay time.Duration, now time.Time) {
 	t.watch.ResponseDelay = delay
 	t.lastExpiry = now.Add(delay)
 }
 
-// IsBusy reports whether a step is under way.
+// IsBusy reports whether the process has sent an operation whose response has not arrived yet.
 func (t *Tracker) IsBusy() bool { return t.busy > 0 }
 
-// HasClaim reports whether the relay is in a transaction in which it has found work.
+// HasClaim reports whether the process's outbox relay has an open transaction in which its poll has
+// found work.
 func (t *Tracker) HasClaim() bool {
 	for _, tx := range t.transactions {
 		if tx.hasClaim {
@@ -223,8 +296,9 @@ func (t *Tracker) HasClaim() bool {
 	return false
 }
 
-// AwaitedPoll returns what the loops of the process must do for it to be at rest, or "".
-// isBlocked reports whether it waits for a lock.
+// AwaitedPoll returns what the background loops of the process must still do before the process is
+// idle, such as "repeat its poll SELECT outbox". It returns "" if there is nothing to wait for.
+// isBlocked says whether the process is waiting for a lock in the database.
 func (t *Tracker) AwaitedPoll(isBlocked bool, now time.Time) string {
 	if t.watch.HoldsRelay {
 		return ""
@@ -233,7 +307,8 @@ func (t *Tracker) AwaitedPoll(isBlocked bool, now time.Time) string {
 		return "end the transaction in which its relay has found work"
 	}
 	w := t.watch
-	// A replica whose relay has a leader goes on asking for the lock, or waits for it.
+	// If the relays elect a leader, the other replica never polls. Such a follower either blocks on
+	// the leader's lock, or keeps asking for the lock.
 	isFollower := isBlocked
 	for shape := range t.rounds {
 		isFollower = isFollower || t.IsStandby && t.roundOf(shape).count > 2
@@ -242,12 +317,16 @@ func (t *Tracker) AwaitedPoll(isBlocked bool, now time.Time) string {
 		_, hasPolled := t.rounds[shape]
 		switch {
 		case t.hasShownNoWork(shape):
-		case isFollower && !hasPolled && now.Sub(t.Last) > w.Patience(): // only the leader makes this poll
+			// This poll needs no further waiting.
+		case isFollower && !hasPolled && now.Sub(t.Last) > w.Patience():
+			// Only the leader makes this poll, so the follower is not expected to.
 		default:
 			return "repeat its poll " + w.shapes[shape].name.String()
 		}
 	}
-	for _, u := range w.shapes { // it is not yet known whether this is a poll
+	// While learning, a background query that has come only once gets the time to come again, since
+	// it is not known yet whether the query is a poll.
+	for _, u := range w.shapes {
 		if w.Learner != nil && u.role == background && u.count == 1 && now.Sub(u.last) < 2*ShortPeriod {
 			return "repeat " + u.name.String()
 		}
@@ -255,11 +334,14 @@ func (t *Tracker) AwaitedPoll(isBlocked bool, now time.Time) string {
 	return ""
 }
 
-// isThrough reports whether a poll has shown that there is nothing to do: since the last step, it
-// has found nothing, or has come again without having led to a step.
+// hasShownNoWork reports whether the poll with the given shape has shown that there is nothing to
+// do: since the process's last operation, the poll has found nothing, or has come twice without
+// leading to an operation.
 //
-// A poll may have taken its time or its snapshot before that step, and so miss a row. The row then shows
-// in the result. But if no result is known, or a fault waits for the relay, the first poll does not count.
+// A poll may have read its clock or taken its snapshot before that last operation, and so miss a
+// new row. Usually the unsent row then shows as a difference from the expected final state, and the
+// run waits on. But if no final state is expected, or a fault is still waiting for the relay, the
+// first poll is not trusted.
 func (t *Tracker) hasShownNoWork(shape string) bool {
 	r := t.roundOf(shape)
 	uncounted := 0
@@ -270,26 +352,38 @@ func (t *Tracker) hasShownNoWork(shape string) bool {
 	return r.empty > uncounted || r.count > uncounted+1
 }
 
-// Quiet returns how long a program must have been silent to be at rest.
+// Quiet returns for how long the process must have been silent before it counts as idle. The result
+// is usually 0, since events such as acknowledgements show that the work is done.
 func (t *Tracker) Quiet() time.Duration {
 	switch w := t.watch; {
-	case w.Faults.AwaitsOperation(t.Work) && !w.HoldsRelay: // a run that ends before its fault shows nothing
+	case w.Faults.AwaitsOperation(t.Work) && !w.HoldsRelay:
+		// The operation of the fault has not come yet, and a run that ends before its fault shows
+		// nothing.
 		return w.Patience()
-	case w.IsUnacknowledged && w.Mode != Replay: // silence is the only sign that it is done
+	case w.IsUnacknowledged && w.Mode != Replay:
+		// No acknowledgement follows the work, so silence is the only sign that the work is done.
 		return w.Timeout/10 + 2*w.lag
-	case w.lag > 0: // it is known to work on from memory
+	case w.lag > 0:
+		// The program is known to resume work from a timer or queue in memory.
 		return 2*w.lag + Reaction
-	case w.Mode == FaultFree: // it may turn out to work on
+	case w.Mode == FaultFree:
+		// It is not known yet whether the program goes on working after its acknowledgement.
 		return Reaction
-	case w.Faults.IsPending(): // a program may leave out a step if its messages come faster than they did undisturbed
+	case w.Faults.IsPending():
+		// A later message has a fault. The program might skip that fault's operation if its
+		// messages came faster than in the fault-free run.
 		return Reaction
-	case w.IsUnacknowledged: // the run goes on to wait for the usual result
+	case w.IsUnacknowledged:
+		// A short silence is enough in a replay, since the run also waits for the state that the
+		// fault-free run had at this point.
 		return Reaction
 	}
 	return 0
 }
 
-// BecomesIdle reports whether the process has done nothing since the given event, and for the given time. It then records the rest.
+// BecomesIdle reports whether the process is idle: [Tracker.Events] still equals event, no
+// operation is in progress, and the process has been silent for the duration quiet. If so, a run
+// that is learning also updates the profile.
 func (t *Tracker) BecomesIdle(event int, quiet time.Duration, now time.Time) bool {
 	if t.Events != event || t.IsBusy() || now.Sub(t.Last) < quiet {
 		return false
@@ -300,11 +394,17 @@ func (t *Tracker) BecomesIdle(event int, quiet time.Duration, now time.Time) boo
 	return true
 }
 
-// Hurry says how to cut short what a process may wait for after a fault, while it has not acknowledged a message:
-// by letting the broker's timeout expire, or by letting stored times age.
+// Hurry says how the test can shorten the wait for a process that has not acknowledged its message
+// after a fault. If expire is true, the caller should let the broker's acknowledgement timeout
+// expire, so that the message is redelivered. If shift is true, the caller should shift the stored
+// timestamps into the past, so that leases and locks end.
 func (t *Tracker) Hurry(now time.Time) (expire, shift bool) {
 	const (
+		// silence is how long the process must have been inactive before its messages are expired,
+		// and also the least time between two expiries.
 		silence = time.Second
+		// repeats is how often an operation must have come, beyond the injected failures, for the
+		// process to count as stuck in a retry loop.
 		repeats = 4
 	)
 	w := t.watch
@@ -313,7 +413,8 @@ func (t *Tracker) Hurry(now time.Time) (expire, shift bool) {
 		expire = true
 		t.lastExpiry = now
 	}
-	// It may be trying again until the lease or the lock of an earlier delivery has ended.
+	// A process that keeps repeating an operation may be waiting for the lease or the lock of an
+	// earlier delivery to end.
 	if f.IsInjected() && w.shifted != t.Work &&
 		t.Work.Counts.Max() >= f.Failures()+repeats && now.Sub(w.Progress) > 2*silence {
 		shift = true

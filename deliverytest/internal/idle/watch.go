@@ -1,18 +1,26 @@
-// Package idle decides when a program has done its work, since no call returns to say so.
+// Package idle decides when the program of an end-to-end test has finished its work, since no
+// function call returns to say so.
 //
-// A program is at rest when all of these hold:
+// A program is idle when all of these conditions hold:
 //
-//   - no step is under way;
-//   - its relay has ended each transaction in which it has found work;
-//   - each poll has found nothing since the last step;
-//   - while its habits are being learned, each new statement has had the time to come again;
-//   - it has been silent for as long as [Tracker.Quiet] asks, which is mostly no time at all.
+//   - No operation is in progress.
+//   - The program's outbox relay has ended each transaction in which it has found work.
+//   - Each poll has found nothing since the last operation. A poll is a background query with which
+//     a loop of the program looks for work.
+//   - While the program's [Profile] is being learned, each new background query has had time to
+//     repeat.
+//   - The program has been silent for as long as [Tracker.Quiet] asks, which is usually no time at
+//     all.
 //
 // The caller also waits for the handler, and asks the brokers whether each message is acknowledged.
-// Apart from the last two, these are events, so a slow machine only delays them.
+// All conditions but the last two in the list are events rather than timeouts, so a slow machine
+// only delays them.
 //
-// One kind of program offers no such event: that which works on after its acknowledgement.
-// The undisturbed runs measure for how long. Silence must then do, and the test says so.
+// A program that goes on working after its acknowledgement offers no such event. The fault-free
+// runs measure for how long it goes on. The test must then rely on silence, and says so in its
+// output.
+//
+// Statements are identified by their shape, which is their text without the values.
 package idle
 
 import (
@@ -22,72 +30,103 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
+// This file holds what the processes of one run share, and derives the run's waiting times from it.
+
 const (
-	// Reaction is the time that a program gets to do what it does at once.
+	// Reaction is the time that the test allows a program for something that the program does
+	// immediately, such as making its next operation.
 	Reaction = 300 * time.Millisecond
-	// Settling is the time in which a program that has started may still initialize something.
+	// Settling is the time for which a program may go on initializing after it seems to be ready.
 	Settling = 250 * time.Millisecond
-	// ShortPeriod is the longest period of a loop that each test watches for.
+	// ShortPeriod is the time for which a fault-free run watches an idle program before the first
+	// message. Every background loop with at most this period shows itself in that time.
 	ShortPeriod = 1100 * time.Millisecond
 )
 
-// A Mode says how a run relates to the undisturbed one at the moment.
+// A Mode says what a run is doing at the moment: injecting faults, replaying messages, or serving
+// as the fault-free run. The mode affects how long the run waits for a silent program.
 type Mode int
 
 const (
+	// WithFault is the mode of a scenario while it delivers the messages that it tests.
 	WithFault Mode = iota
-	Replay         // it does what the undisturbed run has done
-	FaultFree      // others are compared with it, so it has no result to wait for
+	// Replay is the mode of a scenario while it delivers messages just as the fault-free run did,
+	// for example to build up the state before its fault.
+	Replay
+	// FaultFree is the mode of a run that has no expected final state to wait for, because other
+	// runs are compared with this run.
+	FaultFree
 )
 
-// A Watch is what one run knows about the timing of its processes.
+// A Watch holds what one run knows about the timing of the program under test. The trackers of all
+// processes of the run share it.
 type Watch struct {
+	// Profile is what the fault-free runs have learned about the program's background queries and
+	// delays.
 	*Profile
-	// Learner is set if the run adds to the habits. Otherwise it only reads them.
+	// Learner is set in a run that adds to the learned profile. It is nil in a run that only reads
+	// the profile.
 	Learner *Learner
-	Faults  *fault.State
-	Mode    Mode
+	// Faults says which of the run's faults have been injected so far.
+	Faults *fault.State
+	// Mode says whether the run is injecting faults, replaying messages, or serving as the
+	// fault-free run.
+	Mode Mode
+	// Timeout is the test's limit on waiting for the service. Most other waiting times are
+	// fractions of it.
 	Timeout time.Duration
-	// Progress is the last time that the run has got further, and has not gone round in circles.
+	// Progress is the last time at which the run has advanced. Operations that the program merely
+	// repeats do not count.
 	Progress time.Time
-	// IsUnacknowledged reports whether the service does something that no acknowledgement or answer waits for.
+	// IsUnacknowledged is true if the service does work that no acknowledgement or response waits
+	// for, so that only silence shows when the work is done.
 	IsUnacknowledged bool
-	// IsStranded reports whether a relay has met the fault, and has left a row unfinished.
+	// IsStranded is true if a fault has hit the outbox relay, and the relay has left an outbox row
+	// unfinished.
 	IsStranded bool
 
-	// ResponseDelay is that of an answer which a proxy holds back.
+	// ResponseDelay is the time for which a proxy withholds a response from the program, or 0.
 	ResponseDelay time.Duration
-	// HoldsRelay is set while the polls of a relay are held back, so that its rows pile up.
+	// HoldsRelay is true while the test holds back the polls of the outbox relay, so that outbox
+	// rows pile up.
 	HoldsRelay bool
 
-	// shifted is the last work for which [Tracker.Hurry] has asked for time to pass.
+	// shifted is the latest work for which [Tracker.Hurry] has asked to shift the stored
+	// timestamps. It keeps Hurry from asking twice for the same work.
 	shifted *op.Work
 }
 
-// Slack returns how much longer than usual the program may be silent: its loops are slow, it backs off, or it waits for an answer.
+// Slack returns the extra time to add to a timeout because the program has known reasons to be
+// silent: slow polls, delayed work, a retry backoff, or a response that the test withholds.
 func (w *Watch) Slack() time.Duration {
 	return 2*w.period() + 2*w.lag + 3*w.Faults.Backoff() + w.ResponseDelay
 }
 
-// Patience returns the time after which silence confirms a wrong result.
+// Patience returns for how long a program must be silent before the test concludes that nothing
+// more will happen, and that a wrong state is therefore final.
 func (w *Watch) Patience() time.Duration {
-	if w.IsStranded { // a loop that the test has not seen may free its row
+	// A slow loop that the test has not seen yet may still release the relay's unfinished row.
+	if w.IsStranded {
 		return w.Timeout + w.Slack()
 	}
 	return w.Timeout/4 + w.Slack()
 }
 
-// HangTime returns how long s is held back, mostly before a crash. What does not wait for it has its chance
-// meanwhile: an early acknowledgement, a periodic commit, or the mark of a relay that has not waited for its publish.
+// HangTime returns for how long a fault holds back the operation o, usually before a crash. The
+// delay gives code that wrongly does not wait for o the time to act: an early acknowledgement, a
+// periodic commit of offsets, or a relay that marks a row as sent before its publish has finished.
 func (w *Watch) HangTime(hang fault.Hang, o op.Operation) time.Duration {
 	switch {
 	case hang == fault.UntilNextMessage:
 		return Reaction
 	case hang == fault.ForOnePeriod:
 		return ShortPeriod
-	case o.Kind == op.Ack: // nothing is left that could come too early
+	case o.Kind == op.Ack:
+		// Nothing follows an acknowledgement that could happen too early.
 		return 0
-	case o.Kind == op.Publish: // a program may also give up waiting, and take that for a success
+	case o.Kind == op.Publish:
+		// A publish hangs for longer, because a program may also stop waiting for the confirmation,
+		// and take that for a success.
 		return max(w.Timeout/4, w.AckDelay*3/2)
 	}
 	return w.AckDelay*3/2 + Reaction

@@ -10,24 +10,38 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
-// This file groups the failed runs of a test by their causes.
+// This file groups the failed scenarios of a test by their causes, so that one bug gets one report,
+// however many scenarios it fails. The grouping has three stages:
 //
-// A symptom is one harm under related checks. Two symptoms have the same cause if some run shows both, unless
-// their natures differ: a crash may show a loss beside what each duplicate does, and those are two bugs.
-// The acceptance of a cause lists each of its harms with just the checks that have shown it.
+//   - Each wrong result of each failed scenario is assigned to a symptom. A symptom is one wrong
+//     result, such as "missing orders", under one group of related faults.
+//   - Symptoms are joined into causes. Two symptoms have the same cause mainly if some scenario
+//     shows both, unless their traits differ: a crash may show a lost message beside the double
+//     update that every duplicate shows, and those are two bugs.
+//   - Each cause gets a report with one trace, and with a suggested Accept that lists each wrong
+//     result with just the faults that have shown it.
 
-// A symptom is a harm with the runs that show it. family names the checks that count as related.
+// A symptom is one wrong result, together with all failed scenarios that show it under related
+// kinds of fault.
 type symptom struct {
+	// wrongResult is the wrong result as the first of the symptom's failed scenarios shows it.
 	wrongResult
+	// faultGroup names the related kinds of fault under which the wrong result appears, such as
+	// "redelivery". See [Judge.faultGroupOf].
 	faultGroup string
-	failures   []*failure
-	kinds      []*fault.Kind
+	// failures lists the failed scenarios that show the wrong result.
+	failures []*failure
+	// kinds lists the kinds of fault under which the wrong result is reported, each kind once.
+	kinds []*fault.Kind
 }
 
-// A cause is a group of symptoms.
+// A cause is a group of symptoms that one bug is taken to explain. Each cause gets one report.
 type cause []*symptom
 
-// kindOf returns the check under which the named harm of f is reported: one that its trial repeats, if that shows the harm too.
+// kindOf returns the kind of fault under which the named wrong result of f is reported. That is the
+// scenario's own kind, unless one of its [plan.Scenario.RepeatedKinds] shows the same wrong result.
+// For example, an extra row after a backlog is reported under "duplicate" if a plain duplicate
+// causes it too.
 func (j *Judge) kindOf(f *failure, name string) *fault.Kind {
 	for _, kind := range f.RepeatedKinds() {
 		if j.isShownBy(func(k *fault.Kind) bool { return k == kind }, name) {
@@ -37,9 +51,13 @@ func (j *Judge) kindOf(f *failure, name string) *fault.Kind {
 	return f.Kind
 }
 
-// familyOf returns the same name for the checks under which one bug does the same harm.
+// faultGroupOf returns the name of the group of faults to which the wrong result w of f is
+// attributed. Equal wrong results in the same group are taken for one bug. The group is
+// "redelivery" if w comes from handling a message twice, "" if the kind of fault does not matter,
+// and otherwise the name of the kind of fault.
 func (j *Judge) faultGroupOf(f *failure, w wrongResult) string {
-	// The loser of a race does its work again, and so shows what a redelivery does. Any other harm of a race is a bug of its own.
+	// The loser of a race does its work again, and so can show the same wrong results as a
+	// redelivery. Any other wrong result of a race, such as a lost update, is a separate bug.
 	kind := j.kindOf(f, w.name)
 	isRedelivery := kind.IsIn(fault.Redelivery)
 	hasOwnWrongResult := slices.ContainsFunc(f.wrongResults, func(w wrongResult) bool {
@@ -56,6 +74,8 @@ func (j *Judge) faultGroupOf(f *failure, w wrongResult) string {
 	return kind.Name
 }
 
+// isShownBy reports whether the named wrong result appears in any failed scenario whose kind of
+// fault satisfies the predicate is.
 func (j *Judge) isShownBy(is func(*fault.Kind) bool, name string) bool {
 	return slices.ContainsFunc(j.failed, func(f *failure) bool {
 		return is(f.Kind) && slices.ContainsFunc(f.wrongResults, func(w wrongResult) bool { return w.name == name })
@@ -66,11 +86,19 @@ func isAnyFault(k *fault.Kind) bool { return k.IsIn(fault.AnyFault) }
 
 func isPlainDuplicate(k *fault.Kind) bool { return k.IsPlainDuplicate }
 
-// A nature tells apart the symptoms of different bugs.
+// traits holds the properties of a symptom that tell different bugs apart. Symptoms whose traits
+// differ are never grouped into one cause.
 type traits struct {
-	isDuplicate             bool
-	isLastUse               bool
-	isInconclusive          bool
+	// isDuplicate is true if the wrong result is a message or call that the service has sent more
+	// than once.
+	isDuplicate bool
+	// isLastUse is true if the wrong result is a timestamp that seems to record only when a row was
+	// last used.
+	isLastUse bool
+	// isInconclusive is true if the symptom, such as a timeout, leaves open whether the service has
+	// a bug.
+	isInconclusive bool
+	// isShownByPlainDuplicate is true if merely delivering a message twice causes the wrong result.
 	isShownByPlainDuplicate bool
 }
 
@@ -83,7 +111,9 @@ func (s *symptom) traits() traits {
 	}
 }
 
-// class returns the narrowest names for the checks that show s.
+// faultNames returns the list of faults for the Accept that is suggested for s, such as "crash" or
+// "redelivery, race". The class name "fault" replaces two or more kinds of that class. The class
+// name "redelivery" is used if both a plain duplicate and a kind of the class "fault" show s.
 func (s *symptom) faultNames() string {
 	faults := 0
 	for _, kind := range s.kinds {
@@ -110,12 +140,15 @@ func (s *symptom) faultNames() string {
 	return strings.Join(names, ", ")
 }
 
-// shareCause reports whether one bug explains both symptoms.
+// shareCause reports whether one bug is taken to explain both symptoms. Their traits must be equal.
+// In addition, either one scenario shows both symptoms, or both appear under the same group of
+// faults and both come from ignored errors or both from a request that is not atomic.
 func (j *Judge) shareCause(a, b *symptom) bool {
 	isSwallowed := func(s *symptom) bool {
 		return !slices.ContainsFunc(s.failures, func(f *failure) bool { return !f.IsSwallowed })
 	}
-	// Whether half a request shows as an extra row or as a missing one depends on its step.
+	// A request that has only some of its effects shows as an extra row or as a missing row,
+	// depending on the operation at which the fault was injected.
 	isPartialRequest := func(s *symptom) bool {
 		return slices.ContainsFunc(s.failures, func(f *failure) bool {
 			return len(f.Want) > 1 && j.Method == plan.Requests
@@ -126,8 +159,10 @@ func (j *Judge) shareCause(a, b *symptom) bool {
 	return a.traits() == b.traits() && (inBoth || a.faultGroup == b.faultGroup && isSameBug)
 }
 
-// Causes returns a report for each cause of the failures so far.
+// Causes groups the scenarios that have failed so far by the bug that explains them, and returns
+// the text of one report for each group.
 func (j *Judge) Causes() (reports []string) {
+	// Collect the symptoms, in the order of their first appearance.
 	var symptoms []*symptom
 	for _, f := range j.failed {
 		for _, w := range f.wrongResults {
@@ -143,6 +178,8 @@ func (j *Judge) Causes() (reports []string) {
 			symptoms[i].kinds = addNew(symptoms[i].kinds, j.kindOf(f, w.name))
 		}
 	}
+	// Start a cause with the first remaining symptom, and keep adding each symptom that shares a
+	// cause with any symptom already added.
 	for len(symptoms) > 0 {
 		c := cause{symptoms[0]}
 		rest := symptoms[1:]
@@ -161,7 +198,10 @@ func (j *Judge) Causes() (reports []string) {
 	return reports
 }
 
-// report tells the story of the first run that shows most of c.
+// report returns the text that describes the cause c to the user: the wrong results, a trace, the
+// command that repeats the scenario, and advice. The trace is from the first scenario that shows
+// the most wrong results of c. A scenario that only repeats the wrong results of other kinds of
+// fault never replaces an earlier choice.
 func (j *Judge) report(c cause) string {
 	var shown *failure
 	var wrongResults []wrongResult
@@ -197,14 +237,18 @@ func (j *Judge) report(c cause) string {
 	return strings.Join(append(lines, c.advice()...), "\n")
 }
 
-// advice says how a test can tolerate c.
+// advice returns the lines of a report that tell the user how to tolerate the cause c if the
+// behavior is intended, with a call of Accept or an entry in Ignore. It returns nil if c consists
+// only of timeouts.
 func (c cause) advice() (lines []string) {
 	var clauses, ignorable []string
 	wrongResults := map[string][]string{}
 	hasExtra := false
 	for _, s := range c {
 		switch name := fmt.Sprintf("%q", s.Pattern()); {
-		case s.name == string(TimedOut): // to accept that would hide whatever the run would have shown
+		case s.name == string(TimedOut):
+			// Accepting a timeout is never suggested, since that would hide whatever the scenario
+			// would have shown.
 			continue
 		case s.isLastUse, s.IsHeader(), state.IsAttempts(s.Source, s.Field):
 			ignorable = addNew(ignorable, name)
@@ -227,6 +271,7 @@ func (c cause) advice() (lines []string) {
 	case c[0].isLastUse:
 		return []string{"If that only records a time of last use, add to Ignore: " + strings.Join(ignorable, ", ")}
 	case c[0].name == earlyAck:
+		// An early acknowledgement is accepted by its name alone, for every kind of fault.
 		what = earlyAck
 	}
 	lines = []string{fmt.Sprintf("If this is intended: .Accept(%q, %q)", what, Placeholder)}

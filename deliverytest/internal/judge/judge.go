@@ -1,4 +1,9 @@
-// Package judge decides what the outcome of a trial means, and words the failures of a test by their causes.
+// Package judge decides whether the outcome of a scenario passes or fails, taking the test's calls
+// of Accept into account. It groups the failures of a test by their causes, and writes their
+// reports.
+//
+// In this package, "program" means the service of an end-to-end test, which runs as a separate
+// process.
 package judge
 
 import (
@@ -10,60 +15,93 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/plan"
 )
 
-// An Acceptance is a known failure that a test tolerates. At is the position of the call that says so.
+// This file gives the verdict on each scenario, and keeps what the reports at the end of a test
+// need.
+
+// An Acceptance is one call of Accept, with which a test tolerates a known failure.
 type Acceptance struct {
-	What   string
+	// What is the first argument of Accept, which names the tolerated failure, such as
+	// "crash: missing orders".
+	What string
+	// Reason is the user's explanation of why the failure is tolerated.
 	Reason string
-	At     string
+	// At is the file and line of the call of Accept, such as "orders_test.go:42".
+	At string
 }
 
-// Placeholder stands for the reason in a suggested acceptance.
+// Placeholder stands for the reason in a call of Accept that a report suggests. The user must
+// replace it with a real reason.
 const Placeholder = "REASON"
 
-// A Judge gives the verdicts of one test.
+// A Judge decides which scenarios of one test pass, and remembers the failed scenarios for the
+// final reports.
 type Judge struct {
-	Method   plan.Method
+	// Method is the method of Service that the test has called, such as Messages or Requests.
+	Method plan.Method
+	// Accepted lists the known failures that the test tolerates through calls of Accept.
 	Accepted []Acceptance
-	// AcksEarly reports whether the program acknowledges before its work.
+	// AcksEarly is true if the program acknowledges a message before it has finished the work, or
+	// not at all.
 	AcksEarly bool
-	// Locate, if set, returns the source line of the step with the given text, or "".
+	// Locate returns the position in the service's source, such as "orders.go:42", of the operation
+	// with the given text, or "" if the position is unknown. Locate may be nil.
 	Locate func(text string) string
 
-	// needed holds the acceptances that a trial has used, and excused what [Allowance] has let pass.
-	used      []string
+	// used holds the [Acceptance.What] of each acceptance that has covered a failure of some
+	// scenario.
+	used []string
+	// tolerated describes the differences that [Tolerance] has let pass without an Accept, each
+	// with its reason.
 	tolerated []string
-	// faultless holds the names of the trials that have lacked their step.
+	// withoutFault holds the names of the scenarios that ran without their fault, because the
+	// service never made the operation at which the fault was to be injected.
 	withoutFault []string
-	failed       []*failure
-	hidden       []hiddenResult
+	// failed holds the scenarios that have failed so far, in the order in which they were judged.
+	failed []*failure
+	// hidden holds the wrong results of the scenarios that an Accept has covered as a whole.
+	hidden []hiddenResult
 }
 
-// A hiddenResult is one that a check has shown in a run which an acceptance names as a whole.
+// A hiddenResult is a wrong result of a scenario that an Accept covers as a whole, as
+// "crash at COMMIT" does. The same Accept then also covers this wrong result in a later scenario
+// that can repeat the wrong results of this kind of fault.
 type hiddenResult struct {
-	what        string
-	kind        *fault.Kind
+	// what is the argument of the Accept that has covered the scenario.
+	what string
+	// kind is the kind of fault of the covered scenario.
+	kind *fault.Kind
+	// wrongResult is the name of the wrong result, such as "missing orders".
 	wrongResult string
 }
 
-// A failure is a run with harms that nothing accepts. pattern is the value of -run that repeats it.
+// A failure is a scenario that has ended with wrong results which no Accept covers.
 type failure struct {
+	// Scenario is the plan of the run that has failed.
 	*plan.Scenario
+	// Outcome holds the differences or the error, and the trace, of the run that has failed.
 	*Outcome
+	// wrongResults lists the scenario's wrong results that no Accept covers.
 	wrongResults []wrongResult
-	pattern      string
+	// pattern is the value for go test's -run flag that repeats only this scenario.
+	pattern string
 }
 
-// A Verdict is what the subtest of a trial prints.
+// A Verdict says whether a scenario passes, and holds the text that the scenario's subtest prints.
 type Verdict struct {
-	// Accepted has a line for each acceptance that it has used.
+	// Accepted has a line to log for each Accept that has covered a wrong result of the scenario.
 	Accepted []string
-	// Failure is empty if it passes. The story is left to [Judge.Causes].
+	// Failure briefly describes what went wrong, and is empty if the scenario passes. The full
+	// report with the trace comes from [Judge.Causes].
 	Failure string
-	// IsMisuse reports whether the test itself is at fault, so that further trials would fail alike.
+	// IsMisuse is true if the failure comes from the test's setup or its machine rather than from
+	// the service, so that further scenarios would fail in the same way.
 	IsMisuse bool
 }
 
-// Decide returns the verdict on a trial. pattern is the value of -run that repeats it.
+// Decide returns the verdict on the scenario s, which has ended with the outcome o. The scenario
+// passes if it has no wrong results, if an Accept covers each wrong result, or if an Accept covers
+// the whole scenario. Otherwise Decide remembers the failure for [Judge.Causes]. pattern is the
+// value for go test's -run flag that repeats the scenario.
 func (j *Judge) Decide(s *plan.Scenario, o *Outcome, pattern string) (v Verdict) {
 	if o.Err != nil && o.problem() == Misuse {
 		text := fmt.Sprintf("cannot tell what happens if %s: %v.\nWhat happened:\n%s",
@@ -74,6 +112,8 @@ func (j *Judge) Decide(s *plan.Scenario, o *Outcome, pattern string) (v Verdict)
 	if o.LacksOperation {
 		j.withoutFault = append(j.withoutFault, s.Name())
 	}
+	// use returns the first acceptance whose text satisfies covers, and records that the acceptance
+	// was needed.
 	use := func(covers func(what string) bool) (Acceptance, bool) {
 		i := slices.IndexFunc(j.Accepted, func(a Acceptance) bool { return covers(a.What) })
 		if i < 0 {
@@ -107,7 +147,8 @@ func (j *Judge) Decide(s *plan.Scenario, o *Outcome, pattern string) (v Verdict)
 	return v
 }
 
-// describe returns a sentence about the harms of a trial, with a line for each up to a limit.
+// describe returns a text such as "if message 1 comes twice, ..." that lists the wrong results of
+// the scenario s, one on each line. Wrong results beyond the given limit are only counted.
 func describe(s *plan.Scenario, wrongResults []wrongResult, limit int) string {
 	text := "if " + s.When + ", " + wrongResults[0].text
 	if wrongResults[0].isInconclusive() {
@@ -122,7 +163,8 @@ func describe(s *plan.Scenario, wrongResults []wrongResult, limit int) string {
 	return text
 }
 
-// Notes returns lines about the differences that needed no acceptance, and about the runs that have met no fault.
+// Notes returns lines for the test's log. They list the differences that were tolerated without an
+// Accept, and the scenarios that ran without their fault.
 func (j *Judge) Notes() (notes []string) {
 	if len(j.tolerated) > 0 {
 		notes = append(notes, "tolerated "+strings.Join(j.tolerated, "; "))
@@ -134,7 +176,8 @@ func (j *Judge) Notes() (notes []string) {
 	return notes
 }
 
-// Unneeded returns an error for each acceptance that no trial has used.
+// Unneeded returns an error for each call of Accept that has not covered a failure of any scenario,
+// and that the user should therefore remove.
 func (j *Judge) Unneeded() (errs []error) {
 	for _, a := range j.Accepted {
 		if !slices.Contains(j.used, a.What) {
@@ -145,7 +188,8 @@ func (j *Judge) Unneeded() (errs []error) {
 	return errs
 }
 
-// addNew appends those of the elements that list lacks.
+// addNew appends to list each of the elements that list does not contain yet, and returns the
+// result.
 func addNew[T comparable](list []T, elements ...T) []T {
 	for _, e := range elements {
 		if !slices.Contains(list, e) {

@@ -14,13 +14,15 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
-// A run is a trial with its outcome.
+// An execution is a scenario together with the outcome that a test case makes up for it.
 type execution struct {
 	*plan.Scenario
 	*Outcome
 }
 
-// at returns a run that has the named differences. One that ends with a sign is a number that is too high or too low.
+// executionOf returns a scenario of the kind named kindName whose outcome has the named
+// differences. Unless kind is nil, the scenario injects that kind of fault at the named operation.
+// A difference that ends with "+" or "-" is a number that is too high or too low.
 func executionOf(kindName string, kind *fault.Kind, operation string, differences ...string) execution {
 	named := fault.Table[slices.IndexFunc(fault.Table, func(k *fault.Kind) bool { return k.Name == kindName })]
 	r := execution{&plan.Scenario{Kind: named, When: "WHEN"}, new(Outcome)}
@@ -62,6 +64,7 @@ func race(operation string, differences ...string) execution {
 func (r execution) with(kind ProblemKind) execution { r.Err = &Problem{kind, "PROBLEM"}; return r }
 func (r execution) swallowed() execution            { r.IsSwallowed = true; return r }
 
+// accepting returns a Judge for a test that has called Accept with each of the given names.
 func accepting(names ...string) *Judge {
 	j := &Judge{Method: plan.Messages}
 	for _, name := range names {
@@ -70,7 +73,7 @@ func accepting(names ...string) *Judge {
 	return j
 }
 
-// decide returns the number of runs that fail.
+// decide lets j judge each execution, and returns how many of them fail.
 func decide(j *Judge, executions []execution) (failures int) {
 	for _, r := range executions {
 		if j.Decide(r.Scenario, r.Outcome, "PATTERN").Failure != "" {
@@ -80,14 +83,16 @@ func decide(j *Judge, executions []execution) (failures int) {
 	return failures
 }
 
-// Users store these names. The runs must also pass with what is suggested.
+// TestCauses checks how failures are grouped, and pins the Accept that is suggested for each cause,
+// since users store its text. It also checks that the scenarios pass once the suggestions are
+// accepted.
 func TestCauses(t *testing.T) {
 	suggestion := regexp.MustCompile(`\.Accept\("(.*?)", "REASON"\)`)
 	partial := func(r execution) execution { r.Want = make([]state.Snapshot, 2); return r }
 	for _, test := range []struct {
 		executions []execution
 		acksEarly  bool
-		// want has a line for each cause.
+		// want holds the argument of the suggested Accept for each cause.
 		want []string
 	}{
 		{executions: []execution{duplicate("a.n+", "extra b")}, want: []string{"duplicate: a.n too high, extra b"}},
@@ -214,7 +219,7 @@ func TestAcceptances(t *testing.T) {
 		{"crash, duplicate race: copies of t", duplicate("copies of t"), false},
 		{"crash: missing a; fault: missing b", fails("COMMIT", "missing a"), false},
 
-		// No failure prints these, but tests store them.
+		// No report suggests the following forms of Accept, but users' tests contain them.
 		{"duplicate: a.n", duplicate("a.n+"), true},
 		{"copies of t", duplicate("copies of t"), true},
 		{"crash at COMMIT", crash("COMMIT", "missing a", "missing b"), true},

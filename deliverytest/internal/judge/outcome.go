@@ -2,41 +2,70 @@ package judge
 
 import "github.com/deliverylint/deliverylint/deliverytest/internal/state"
 
-// An Outcome is what has come of a trial.
+// This file defines what the engine reports to the judge about a finished scenario.
+
+// An Outcome is what running a scenario has produced: the differences from the expected final
+// state, or an error, and the trace.
 type Outcome struct {
-	// Want holds the results that would be right, and Differences what keeps the run's from being the nearest of them.
-	Want        []state.Snapshot
+	// Want holds the final states that would be right. There may be several: a failed request may
+	// have all of its effects or none.
+	Want []state.Snapshot
+	// Differences lists how the scenario's final state differs from the closest state in Want,
+	// apart from the tolerated differences.
 	Differences []state.Difference
-	// Tolerated names the differences that do not count, each with its reason.
+	// Tolerated describes the differences that do not count as wrong results, each with the reason.
 	Tolerated []string
-	// Err is set if the run has no result. It is mostly a [Problem].
-	Err   error
+	// Err is set if the scenario has ended without a final state to compare. It is usually a
+	// *[Problem].
+	Err error
+	// Trace lists what has happened during the scenario, for the report of a failure.
 	Trace Trace
-	// IsSwallowed reports whether the service has acknowledged after an error, and IsStranded whether a relay has left a row unfinished.
+	// IsSwallowed is true if the fault gave the service an error, and the service acknowledged the
+	// message anyway, without repeating the operation.
 	IsSwallowed bool
-	IsStranded  bool
-	// LacksOperation reports whether the service has not made the step of an optional fault.
+	// IsStranded is true if the fault has hit the outbox relay, and the relay has left an outbox
+	// row unfinished.
+	IsStranded bool
+	// LacksOperation is true if an optional fault was not injected, because the service never made
+	// the fault's operation.
 	LacksOperation bool
 }
 
-// A Problem ends a run before it has a result.
+// A Problem is an error, such as a panic or a timeout, that ends a run before it has a final state
+// to compare.
 type Problem struct {
+	// Kind classifies the problem, and is the name by which an Accept can tolerate it.
 	Kind ProblemKind
+	// Text describes the problem to the user.
 	Text string
 }
 
 func (p *Problem) Error() string { return p.Text }
 
-// A ProblemKind is the name under which a test can accept a problem. Users store it.
+// A ProblemKind classifies a [Problem]. Its value is the name by which an Accept tolerates the
+// problem, as in "crash: panic". Users store these names, so they must not change.
 type ProblemKind string
 
 const (
-	Misuse         ProblemKind = "" // the test or its machine is at fault, so nothing can be accepted
+	// Misuse means that the test's setup or its machine has caused the problem, rather than the
+	// service. No Accept can tolerate it.
+	Misuse ProblemKind = ""
+	// Unacknowledged means that the service never acknowledges a message.
 	Unacknowledged ProblemKind = "no acknowledgement"
-	Undeliverable  ProblemKind = "dead letter"
-	Panicked       ProblemKind = "panic"
-	Exited         ProblemKind = "exit"
-	Stalled        ProblemKind = "stall"
-	TimedOut       ProblemKind = "timeout"
-	Unreached      ProblemKind = "unreached step"
+	// Undeliverable means that a message ends as a dead letter each time, although no server is
+	// failing.
+	Undeliverable ProblemKind = "dead letter"
+	// Panicked means that the code under test has panicked.
+	Panicked ProblemKind = "panic"
+	// Exited means that the program under test has exited although the test did not stop it.
+	Exited ProblemKind = "exit"
+	// Stalled means that the program makes no more progress after a fault from which it should have
+	// recovered.
+	Stalled ProblemKind = "stall"
+	// TimedOut means that the service has not finished in time. The scenario is inconclusive, since
+	// the service may only be slow.
+	TimedOut ProblemKind = "timeout"
+	// Unreached means that the service never made the operation at which the fault was to be
+	// injected. The scenario is inconclusive.
+	Unreached ProblemKind = "unreached step"
 )

@@ -9,49 +9,69 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
-// This file says how the result of right code may differ from the undisturbed one.
+// This file lists the ways in which the final state of a correct service may differ, after a fault,
+// from the final state of the fault-free run. Such differences are tolerated without an Accept.
 
-// A Relay is what a run knows about the relay of its service.
+// A Relay holds what a run knows about the service's outbox relay. It serves to decide which
+// duplicates and other differences a correct relay can cause.
 type Relay struct {
-	// IsConcurrent is set for a program. The test runs the relay of a function only between the calls of its handler.
+	// IsConcurrent is true if the relay runs at the same time as the handler, as in an end-to-end
+	// test. An in-process test runs the relay only between calls of the handler.
 	IsConcurrent bool
-	// Operations holds its undisturbed steps, and the statements that a program makes while it is idle.
+	// Operations holds the operations that the relay is known to make, such as those of the
+	// fault-free run, and a program's background queries.
 	Operations []op.Operation
-	// ReadsOutbox reports whether it may find work after a fault.
+	// ReadsOutbox is true if a background loop of the program queries an outbox table, and so may
+	// find work there after a fault.
 	ReadsOutbox bool
-	// WasIdle reports whether it had nothing in its hands when its process crashed.
+	// WasIdle is true if the relay had no unfinished work when its process crashed.
 	WasIdle bool
-	// In a race, HasLostClaim reports whether the transaction of a paused relay has ended before
-	// that could go on, and HasRivalPublished whether the second process has sent anything.
-	HasLostClaim      bool
+	// HasLostClaim is true if, in a race, the transaction in which the paused relay had claimed its
+	// rows ended before that relay could go on.
+	HasLostClaim bool
+	// HasRivalPublished is true if, in a race, the second process has published anything.
 	HasRivalPublished bool
 }
 
-// maySendTwice reports whether f can leave a right relay in doubt about what it has sent to a topic.
+// maySendTwice reports whether the faults f can make a correct outbox relay publish a message to
+// the given topic twice, because the relay cannot know whether its first publish has taken effect.
 func (r Relay) maySendTwice(f *fault.State, topic string) bool {
 	publishes := slices.ContainsFunc(r.Operations, op.Is(op.Publish))
 	sendsThere := slices.ContainsFunc(r.Operations, func(o op.Operation) bool { return o.Message.Topic == topic })
 	switch {
 	case !f.IsReached() && !f.IsInjected(), r.WasIdle:
+		// No fault has happened, or the crash has not interrupted the relay.
 		return false
 	case r.IsConcurrent && publishes && !sendsThere:
+		// The relay publishes only to other topics.
 		return false
-	case f.IsInjected() && f.Last().IsInRelay: // the fault may have come between a publish and its mark
+	case f.IsInjected() && f.Last().IsInRelay:
+		// The fault may have come after the relay's publish, but before the relay marked the row as
+		// sent.
 		return true
-	case f.Last().Kind.IsAmbiguous() && sendsThere: // a handler has left to the relay what it took for unsent
+	case f.Last().Kind.IsAmbiguous() && sendsThere:
+		// The handler took its successful publish for a failure, and left the message to the relay.
 		return true
 	case !r.IsConcurrent:
+		// In an in-process test, the relay is not running when a fault hits the handler.
 		return false
-	case !f.Last().IsInRelay: // a relay may be at any point when the handler meets a fault or is paused; a loop that sends nothing is none
+	case !f.Last().IsInRelay:
+		// A concurrent relay may be at any point of its work when the handler meets a fault or is
+		// paused. A background loop that neither publishes nor reads an outbox is not a relay.
 		return publishes || r.ReadsOutbox
-	case r.HasLostClaim: // the paused relay has given up its claim, so that its rival may take the row
+	case r.HasLostClaim:
+		// The paused relay has lost its claim on the row, so the other replica's relay may rightly
+		// send the row too.
 		return true
-	default: // if the rival has sent nothing, the paused relay has given up waiting and sent the copy itself
+	default:
+		// Two relays race. If the second has published nothing, the paused relay has stopped
+		// waiting for its publish and has sent the duplicate itself.
 		return !r.HasRivalPublished
 	}
 }
 
-// Uses reports whether a statement of r is about a table, and has the given text.
+// Uses reports whether the relay has a statement on the given table whose verb or SQL contains
+// text, ignoring case. An empty text matches every statement on the table.
 func (r Relay) Uses(table, text string) bool {
 	return slices.ContainsFunc(r.Operations, func(o op.Operation) bool {
 		own := o.Table()
@@ -61,38 +81,55 @@ func (r Relay) Uses(table, text string) bool {
 	})
 }
 
-// An Tolerance knows what has happened in a run.
+// A Tolerance decides which differences from the expected final state are harmless. Its fields hold
+// the facts about one run on which that decision depends.
 type Tolerance struct {
+	// Faults holds the run's faults, and says which of them have been injected.
 	Faults fault.State
-	Relay  Relay
-	// FaultFree holds the results of the undisturbed run, and Ignored the patterns that the test leaves out.
+	// Relay holds what the run knows about the service's outbox relay.
+	Relay Relay
+	// FaultFree holds the snapshots of the fault-free run, which show what the service writes
+	// without a fault.
 	FaultFree []state.Snapshot
-	Ignored   []string
-	// HasDeadLetter reports whether the service has kept a message as one, and HasShiftedTimes whether stored times have passed.
-	HasDeadLetter   bool
+	// Ignored holds the patterns for the tables, topics and fields that the test leaves out of each
+	// comparison.
+	Ignored []string
+	// HasDeadLetter is true if the service has kept a message as a dead letter during the run.
+	HasDeadLetter bool
+	// HasShiftedTimes is true if the test has shifted the stored timestamps during the run, to
+	// simulate that time passes.
 	HasShiftedTimes bool
-	// HasLostConfirmation reports whether a real broker has stored a message, and its client has not heard so.
+	// HasLostConfirmation is true if a real broker has stored a published message, but the
+	// publisher has not received the confirmation.
 	HasLostConfirmation bool
-	// Inboxes lists the tables in which a message that is to change nothing may still be recorded.
+	// Inboxes lists the deduplication tables in which an out-of-order message may add a row,
+	// although the message must otherwise change nothing.
 	Inboxes []string
 }
 
-// hasFailed reports whether a step may have failed. That is so in a race too, since one of a program that is paused may time out.
+// mayHaveFailed reports whether an operation may have failed in the run. That is so after an
+// injected fault, and also after a race in an end-to-end test, since a paused operation of a
+// program may time out.
 func (t *Tolerance) mayHaveFailed() bool {
 	return t.Faults.IsInjected() || t.Faults.IsReached() && t.Relay.IsConcurrent
 }
 
-// isUsual reports whether the undisturbed run writes a field, or with an empty one a source.
+// isWrittenWithoutFault reports whether the fault-free run writes the given field of a table or
+// topic. If field is empty, it reports whether that run writes anything to the table or topic.
 func (t *Tolerance) isWrittenWithoutFault(source, field string) bool {
 	return slices.ContainsFunc(t.FaultFree, func(r state.Snapshot) bool { return r.Writes(source, field) })
 }
 
-// Differences returns what keeps got from being the nearest of the results in want, and what it has excused. diff compares two results.
+// Differences compares the final state got with each right state in want, using the function diff.
+// It returns the differences from the closest right state, without the ignored and the harmless
+// differences. tolerated describes the harmless differences, each with its reason.
 func (t *Tolerance) Differences(
 	diff func(want, got state.Snapshot) []state.Difference, want []state.Snapshot, got state.Snapshot,
 ) (fewest []state.Difference, tolerated []string) {
 	got = got.Without(state.Patterns(t.Ignored))
 	var attempts []string
+	// isAttempts selects the tables and columns that are named like a record of attempts, and that
+	// only a fault makes the service write. They are left out of the comparison.
 	isAttempts := func(source, field string) bool {
 		if !t.mayHaveFailed() || !state.IsAttempts(source, field) || t.isWrittenWithoutFault(source, field) {
 			return false
@@ -112,7 +149,9 @@ func (t *Tolerance) Differences(
 			}
 			return why != ""
 		})
-		// Of a row without its event, or an event without its row, it is the event that others notice.
+		// Two right states can be equally close: a row without its event is either an extra row or
+		// a missing event. Prefer to report the event, since the event is what other services
+		// notice.
 		isClearer := len(differences) == len(fewest) && len(differences) > 0 &&
 			!state.IsTable(differences[0].Source) && state.IsTable(fewest[0].Source)
 		if i == 0 || len(differences) < len(fewest) || isClearer {
@@ -124,7 +163,8 @@ func (t *Tolerance) Differences(
 	return fewest, append(tolerated, attempts...)
 }
 
-// whyTolerated returns why d is no harm, or "".
+// whyTolerated returns a clause that tells the user why the difference d is harmless, such as
+// "which a relay sends with the same ID". It returns "" if d is a wrong result.
 func (t *Tolerance) whyTolerated(d state.Difference) string {
 	isUsedByRelay := func(text string) bool { return t.mayHaveFailed() && t.Relay.Uses(d.Source, text) }
 	column, _, _ := strings.Cut(d.Field, ".")
@@ -141,7 +181,8 @@ func (t *Tolerance) whyTolerated(d state.Difference) string {
 		return "for which the relay has kept a dead letter"
 	case d.Kind == state.Missing && t.HasShiftedTimes && t.Relay.Uses(d.Source, "DELETE "):
 		return "which a loop has deleted when time had passed"
-	case d.Expires && t.mayHaveFailed() && !t.isWrittenWithoutFault(d.Source, ""): // such as a lock that was not released
+	case d.Expires && t.mayHaveFailed() && !t.isWrittenWithoutFault(d.Source, ""):
+		// An example is a Redis lock that a crashed process has not released.
 		return "which only a fault leaves, and which expires"
 	case d.Kind == state.Extra && slices.Contains(t.Inboxes, d.Source):
 		return "which stops a duplicate"

@@ -50,10 +50,14 @@ func TestTolerance(t *testing.T) {
 	for _, test := range []struct {
 		name string
 		Tolerance
-		// right is by default a row and its event, and got has a copy of that event.
+		// expected is the right final state. If it is nil, the right state is one row and its
+		// event.
 		expected snapshot
-		got      snapshot
-		want     string
+		// got is the actual final state. If it is nil, the actual state is one row, its event, and
+		// a duplicate of the event.
+		got snapshot
+		// want lists the names of the differences that are not tolerated.
+		want string
 	}{
 		{name: "a duplicate without a fault", Tolerance: Tolerance{Relay: concurrent}, want: "copies of t"},
 		{name: "a duplicate after a relay's crash", Tolerance: inRelay},
@@ -238,7 +242,8 @@ func TestTolerance(t *testing.T) {
 	}
 }
 
-// Of two results that are equally near, the one that names the event is the clearer.
+// TestNearest checks that, of two equally close right states, Differences picks the state whose
+// difference names the missing event rather than the extra row.
 func TestNearest(t *testing.T) {
 	all := state.Snapshot{entry("orders", "n", "1"), entry("publish:t", "body", "1")}
 	for _, want := range [][]state.Snapshot{{all, nil}, {nil, all}} {

@@ -10,37 +10,59 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
-// A Trace is what has happened in a run. Its methods take the letter of a process.
+// This file records what happens during a run, and formats that record for the report of a failure.
+
+// A Trace lists the operations and events of one run, and keeps the last output of the program, for
+// the report of a failure. Its methods identify a process by a letter, such as "A". The zero Trace
+// is ready to use.
 type Trace struct {
+	// lines holds the recorded operations and events, oldest first.
 	lines []line
-	// IsBrief leaves out the steps, while the run does what the undisturbed one does.
+	// IsBrief makes the trace leave out operations that have no remark. It is true while a scenario
+	// only repeats what the fault-free run has done.
 	IsBrief bool
-	// Usual holds the shapes of the lines that an undisturbed run prints. They explain nothing, and are left out.
+	// Usual holds the lines that the program prints in a fault-free run, without the words that
+	// contain digits. Such lines explain no failure, so the trace leaves them out.
 	Usual map[string]bool
-	// Printed holds the shapes of all other lines, and output the last of them.
+	// Printed holds each line that the program has printed in this run and that Usual lacks,
+	// without the words that contain digits. The Printed of a fault-free run becomes the Usual of
+	// the scenarios.
 	Printed map[string]bool
-	output  []string
-	// traced is the last process that has printed the stacks of its goroutines.
+	// output holds the program's last few lines of output for the report, each after the letter of
+	// its process.
+	output []string
+	// stackPrinter is the letter of the last process that has begun to print goroutine stacks. The
+	// further output of that process is left out of the report.
 	stackPrinter string
 }
 
+// A line is one operation or event in a [Trace].
 type line struct {
-	process     string
-	text        string
-	remark      string
+	// process is the letter of the process that the line is about, or [Nobody].
+	process string
+	// text describes the event, or is the text of the operation, such as an SQL statement.
+	text string
+	// remark is printed after an arrow to point out what happened at this line, such as "FAILS". It
+	// may be empty.
+	remark string
+	// isOperation is true for an operation of the service, and false for another event, such as the
+	// start of a process.
 	isOperation bool
-	count       int
+	// count is how many times in a row the same line has occurred.
+	count int
 }
 
-// Nobody stands for the process of an event that has none.
+// Nobody takes the place of a process's letter for an event that belongs to no process, such as the
+// restart of a broker.
 const Nobody = " "
 
-// Event adds a line.
+// Event adds a line for something other than an operation, such as the start of a process. The
+// remark may be empty.
 func (t *Trace) Event(process, text, remark string) {
 	t.add(line{process: process, text: text, remark: remark})
 }
 
-// add counts a line that repeats the last one.
+// add appends l to the trace. If l equals the last line, add only increases the count of that line.
 func (t *Trace) add(l line) {
 	n := len(t.lines)
 	if n > 0 && t.lines[n-1] == (line{l.process, l.text, l.remark, l.isOperation, t.lines[n-1].count}) {
@@ -51,10 +73,12 @@ func (t *Trace) add(l line) {
 	}
 }
 
-// OutsideTx starts the text of a step outside the transaction that its process has open.
+// OutsideTx is the prefix, in a trace, of a statement that a process makes outside the transaction
+// that the process has open.
 const OutsideTx = "on another connection: "
 
-// Operation adds a line for a step, and returns the index of the last line.
+// Operation adds a line for an operation of the given process, unless t.IsBrief is true and the
+// remark is empty. It returns the index of the trace's last line, for use with [Trace.Crashes].
 func (t *Trace) Operation(process, text, remark string) int {
 	if !t.IsBrief || remark != "" {
 		t.add(line{process: process, text: text, remark: remark, isOperation: true})
@@ -62,20 +86,26 @@ func (t *Trace) Operation(process, text, remark string) int {
 	return len(t.lines) - 1
 }
 
+// destructiveStatement matches an SQL statement or Redis command that removes data, such as
+// TRUNCATE or FLUSHDB.
 var destructiveStatement = regexp.MustCompile(
 	`(?i)\b(?:DROP\s+(?:TABLE|SCHEMA)|TRUNCATE|DELETE\s+FROM|FLUSHDB|FLUSHALL)\b[^;]*`)
 
-// Starts is told of a statement that a further process makes as it starts. It adds a line only for one that removes data.
+// Starts records a statement that a process makes as it starts. Only a statement that removes data,
+// such as DROP TABLE, gets a line, since it may explain why data is missing after a restart.
 func (t *Trace) Starts(process, text string) {
 	if found := destructiveStatement.FindString(text); found != "" {
 		t.Event(process, "runs as it starts: "+state.Short(found), "")
 	}
 }
 
-// LastLine returns the text of the last line, which must exist.
+// LastLine returns the shortened text of the latest operation or event. It panics if the trace has
+// no lines.
 func (t *Trace) LastLine() string { return state.Short(t.lines[len(t.lines)-1].text) }
 
-// Crashes is told that p ends, after the step with the given index has hung.
+// Crashes records that a process crashes after the operation in the line with the given index has
+// hung. If other lines were added meanwhile, that line is marked as hanging, and the crash gets a
+// new line. Otherwise the line's own remark already describes the crash.
 func (t *Trace) Crashes(process string, index int) {
 	if len(t.lines) > index+1 {
 		t.lines[index].remark = "HANGS"
@@ -84,12 +114,18 @@ func (t *Trace) Crashes(process string, index int) {
 }
 
 var (
-	colors       = regexp.MustCompile(`\x1b\[[0-9;]*[a-zA-Z]`)
+	// colors matches an ANSI escape sequence, such as a change of color.
+	colors = regexp.MustCompile(`\x1b\[[0-9;]*[a-zA-Z]`)
+	// variableWord matches a word of output that is likely to differ between runs, because it
+	// contains a digit or a hidden secret.
 	variableWord = regexp.MustCompile(`[\w.-]*(?:\d|` + state.Hidden + `)[\w.-]*`)
+	// stackHeading matches the first line of a goroutine's stack, such as "goroutine 1 [running]:".
 	stackHeading = regexp.MustCompile(`^goroutine \d+ .*:$`)
 )
 
-// Prints adds a line to the output of p.
+// Prints records a line of output of the given process. It drops colors, empty lines, goroutine
+// stacks and lines that the fault-free run prints too, and keeps the last 12 of the remaining lines
+// for the report.
 func (t *Trace) Prints(process, text string) {
 	const kept = 12
 	text = strings.Map(func(c rune) rune {
@@ -107,7 +143,8 @@ func (t *Trace) Prints(process, text string) {
 		t.Printed = map[string]bool{}
 	}
 	t.Printed[shape] = true
-	// The stacks of a panic would push its message out.
+	// Leave out the goroutine stacks that follow a panic, since they would push the panic's message
+	// out of the kept lines.
 	if t.stackPrinter == process {
 		return
 	}
@@ -117,12 +154,13 @@ func (t *Trace) Prints(process, text string) {
 	t.output = append(t.output[max(0, len(t.output)-kept+1):], process+" "+state.Short(text))
 }
 
-// HasPrinted reports whether the last output contains text.
+// HasPrinted reports whether any of the last lines of output that the trace has kept contains text.
 func (t *Trace) HasPrinted(text string) bool {
 	return slices.ContainsFunc(t.output, func(line string) bool { return strings.Contains(line, text) })
 }
 
-// Waits adds a remark to the last step of p.
+// Waits sets why as the remark of the latest line of the given process, to show where the process
+// is waiting. It does nothing if why is empty.
 func (t *Trace) Waits(process, why string) {
 	for i := len(t.lines) - 1; i >= 0 && why != ""; i-- {
 		if t.lines[i].process == process {
@@ -132,7 +170,8 @@ func (t *Trace) Waits(process, why string) {
 	}
 }
 
-// Explain returns the report for an error of an undisturbed run.
+// Explain wraps err, which has ended a fault-free run, in an error that also shows the trace and
+// the program's output. It returns err unchanged if the trace is empty.
 func (t *Trace) Explain(err error) error {
 	switch {
 	case len(t.lines) == 0 && len(t.output) == 0:
@@ -143,10 +182,12 @@ func (t *Trace) Explain(err error) error {
 	return fmt.Errorf("without any fault, %w.\nWhat happened:\n%s", err, t)
 }
 
+// String formats the trace as [Trace.Located] does, without positions in the source.
 func (t Trace) String() string { return t.Located(nil) }
 
-// Located returns the lines, each step with the source line that locate knows for its text.
-// Of a long story, it keeps those around each remark, and both ends.
+// Located formats the trace for a report, followed by the program's last output. Each operation is
+// shown with the position in the source that locate returns for its text; locate may be nil. A long
+// trace is cut down to the 20 lines on either side of each remark, and at its start and end.
 func (t Trace) Located(locate func(text string) string) string {
 	const context = 20
 	isShown := make([]bool, len(t.lines))

@@ -11,30 +11,45 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/words"
 )
 
-// This file names what is wrong with an outcome. Users store these names in their acceptances.
+// This file names the wrong results of a scenario, and matches the arguments of Accept against
+// those names. Users store the names in their tests, so the names must not change.
 
 const (
-	// ignoredErrors names one bug that shows at each step: the handler, or its loop, acknowledges after an error.
+	// ignoredErrors is the argument of Accept that covers every scenario in which the service
+	// acknowledges a message although an operation has returned an error. That single bug would
+	// otherwise need an Accept for each operation.
 	ignoredErrors = "ignored errors"
-	// earlyAck names the doubt about a program that gives no sign of having handled a message.
+	// earlyAck names the inconclusive result for a program that acknowledges before its work or not
+	// at all, so that the test cannot tell when a message has been handled.
 	earlyAck = "early acknowledgement"
 )
 
-// A wrongResult is one thing that is wrong with an outcome. Unless it is a problem or a doubt, it is a difference.
+// A wrongResult is one reason for which a scenario fails: a difference in the final state, a
+// [Problem] such as a panic, or an early acknowledgement.
 type wrongResult struct {
+	// name is what an Accept calls the wrong result, such as "missing orders" or
+	// "accounts.balance too high".
 	name string
+	// text describes the wrong result in a report.
 	text string
+	// Difference is the difference in the final state. It is zero for a problem or an early
+	// acknowledgement.
 	state.Difference
-	// isLastUse is set if it seems to be about a time that only records when a row was used. That changes the advice, and not the verdict.
+	// isLastUse is true if the difference is in a timestamp that seems to record only when a row
+	// was last used, such as last_seen_at. The scenario still fails, but the report suggests Ignore
+	// instead of Accept.
 	isLastUse bool
 }
 
+// wrongResultsOf returns everything that is wrong with the outcome o of the scenario s, before any
+// Accept is applied.
 func (j *Judge) wrongResultsOf(s *plan.Scenario, o *Outcome) (wrongResults []wrongResult) {
 	switch {
 	case o.Err != nil:
 		return []wrongResult{{name: string(o.problem()), text: o.Err.Error()}}
 	case len(o.Differences) == 0 && j.AcksEarly && len(s.Faults) == 0:
-		// After a fault, the right result shows that the work is done. Otherwise it may be what a pending duplicate will spoil.
+		// After a fault, a right final state shows that the work is done. Without a fault, the
+		// state may be right only because the program has not handled the duplicate yet.
 		return []wrongResult{{
 			name: earlyAck,
 			text: "the program acknowledges before its work or not at all, so that nothing shows when that is done",
@@ -45,7 +60,9 @@ func (j *Judge) wrongResultsOf(s *plan.Scenario, o *Outcome) (wrongResults []wro
 		isLastUse := d.IsTime() && words.LastUse.MatchString(d.Field) &&
 			!slices.ContainsFunc(o.Differences, isNonTimeInSameSource)
 		w := wrongResult{d.Name, d.Text, d, isLastUse}
-		switch { // to accept a double credit must not hide a lost one
+		// The name includes the direction of the difference, so that accepting a double credit does
+		// not also hide a lost credit.
+		switch {
 		case d.Excess() > 0:
 			w.name += " too high"
 		case d.Excess() < 0:
@@ -62,7 +79,8 @@ func (j *Judge) wrongResultsOf(s *plan.Scenario, o *Outcome) (wrongResults []wro
 	return wrongResults
 }
 
-// problem returns the kind of o.Err. Any other error is the test's.
+// problem returns the kind of the [Problem] in o.Err. It returns Misuse if o.Err is any other
+// error.
 func (o *Outcome) problem() ProblemKind {
 	if p := new(Problem); errors.As(o.Err, &p) {
 		return p.Kind
@@ -70,14 +88,25 @@ func (o *Outcome) problem() ProblemKind {
 	return Misuse
 }
 
-// isDoubt reports whether h shows no harm, but leaves it open.
+// isInconclusive reports whether w leaves open if the service has a bug. That is so for an early
+// acknowledgement, a timeout, and a fault whose operation never came.
 func (w wrongResult) isInconclusive() bool {
 	return w.name == earlyAck || w.name == string(TimedOut) || w.name == string(Unreached)
 }
 
-// covers reports whether an acceptance names h in a run of the given check.
+// covers reports whether what, the argument of an Accept, names the wrong result w under the given
+// kind of fault. The grammar of what is:
 //
-// Its form is "CHECK, CHECK: HARM, HARM; CHECK: HARM". Copies and the early acknowledgement may also stand alone, for each check.
+//	what   = clause { "; " clause }
+//	clause = fault { ", " fault } ": " result { ", " result }
+//
+// An example is "crash, race: missing orders; redelivery: accounts.balance too high". A fault is
+// the name of a kind or of a class of faults. A result without a direction, such as
+// "accounts.balance", covers both "too high" and "too low". A duplicate, such as
+// "copies of orders", and "early acknowledgement" may also stand alone, and then apply to every
+// fault.
+//
+// The name of a result may itself contain a separator, so each list is also tried unsplit.
 func covers(what string, kind *fault.Kind, w wrongResult) bool {
 	if what == w.name && (w.Kind == state.Duplicate || w.name == earlyAck) {
 		return true
@@ -90,7 +119,13 @@ func covers(what string, kind *fault.Kind, w wrongResult) bool {
 	})
 }
 
-// coversRun reports whether an acceptance names a whole run, whatever its harms: by its step, or by a kind of bug.
+// coversScenario reports whether what, the argument of an Accept, covers the whole scenario s,
+// whatever its wrong results are. These forms do:
+//
+//   - "ignored errors", if the service has acknowledged its message after an error;
+//   - the bare name of a kind with [fault.Kind.IsAcceptedByName], such as "race";
+//   - "fault" and an operation, such as "fault at COMMIT", for each kind of that class;
+//   - the scenario's label, such as "crash at COMMIT".
 func coversScenario(what string, s *plan.Scenario, o *Outcome) bool {
 	switch {
 	case what == ignoredErrors:

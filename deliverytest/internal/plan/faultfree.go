@@ -1,4 +1,8 @@
-// Package plan decides which runs a test makes, given what its undisturbed run has done.
+// Package plan lists the scenarios of a test, given the operations that the service has made in the
+// fault-free run. A scenario says which messages to deliver, and which fault to inject where.
+//
+// In this package, "program" means the service of an end-to-end test, which runs as a separate
+// process. The package only decides: it has no goroutines, clock or I/O.
 package plan
 
 import (
@@ -8,17 +12,25 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
-// A Method is the name of the method that a test has called.
+// This file describes the fault-free run, and selects the operations of that run that get faults.
+
+// A Method is the name of the method of deliverytest.Service that a test has called. The method
+// determines which scenarios the test gets.
 type Method string
 
 const (
+	// Messages tests a consumer whose broker redelivers each message until it is acknowledged.
 	Messages Method = "Messages"
+	// Requests tests a handler of requests, which nobody repeats after a failure.
 	Requests Method = "Requests"
+	// AnyOrder tests that every order of the messages leads to the same final state.
 	AnyOrder Method = "AnyOrder"
-	Late     Method = "Late"
+	// Late tests that a message which arrives after a newer message changes nothing.
+	Late Method = "Late"
 )
 
-// NameOf returns the name of the message with the given index.
+// NameOf returns what reports call the message with the given index. For the index 0, that is
+// "request 1" if m is Requests, and "message 1" otherwise.
 func (m Method) NameOf(message int) string {
 	if m == Requests {
 		return fmt.Sprintf("request %d", message+1)
@@ -26,38 +38,53 @@ func (m Method) NameOf(message int) string {
 	return fmt.Sprintf("message %d", message+1)
 }
 
-// A FaultFreeRun holds the steps of an undisturbed run.
+// A FaultFreeRun describes what the service has done when the test delivered each message once, in
+// order, and injected no fault. The scenarios are derived from this description.
 type FaultFreeRun struct {
-	// Works has an element for each message.
+	// Works holds what the service has done for each message, in the order of the messages.
 	Works []Work
-	// IsProgram is set if each run takes seconds, and the next message can come while a step hangs.
+	// IsProgram is true for an end-to-end test, in which the service runs as a separate program.
+	// Each run then takes seconds, and the next message can arrive while an operation hangs.
 	IsProgram bool
-	// AcksEarly reports whether a program has used the database or HTTP for a message after its last acknowledgement.
+	// AcksEarly is true if a program has used a database or an HTTP API for a message after its
+	// last acknowledgement, or has not acknowledged a message at all.
 	AcksEarly bool
-	// HasBroker reports whether a program has one, and LacksSignals whether its system cannot tell it to stop.
-	HasBroker    bool
+	// HasBroker is true if the program of an end-to-end test connects to a message broker.
+	HasBroker bool
+	// LacksSignals is true if the operating system has no SIGTERM with which to ask a program to
+	// stop.
 	LacksSignals bool
-	// HasStart reports whether a program serves on a port, and makes statements as it starts.
+	// HasStart is true if a program listens on a port and also runs database statements as it
+	// starts, so that a request might arrive before those statements are done.
 	HasStart bool
-	// HasRelay reports whether the service has one, or a loop that may be one, even if that has done nothing.
+	// HasRelay is true if the service has an outbox relay, or a background loop that may be a
+	// relay, even if the relay has had nothing to send in the fault-free run.
 	HasRelay bool
-	// FixedPort is the port that only one process can have at a time, or 0.
+	// FixedPort is the hard-coded port on which a program listens, or 0 if it has none. With such a
+	// port, only one process of the program can run at a time.
 	FixedPort int
 }
 
-// A Work is what a service has done for one message.
+// A Work lists the operations that the service has made for one message in the fault-free run.
 type Work struct {
-	// These are the steps of the handler, of the relay, and of its first round.
-	Handler    []op.Operation
-	Relay      []op.Operation
+	// Handler holds the operations that the message's handler has made.
+	Handler []op.Operation
+	// Relay holds the operations that the outbox relay has made after the message, in all of its
+	// rounds.
+	Relay []op.Operation
+	// FirstRound holds the operations of the relay's first round after the message. In an
+	// end-to-end test, the rounds cannot be told apart, so FirstRound equals Relay.
 	FirstRound []op.Operation
-	// Acks holds the names of the acknowledgements.
+	// Acks identifies the acknowledgements that the service has sent while it worked on the
+	// message.
 	Acks []op.ID
-	// Delivery is how the message has reached a program through a broker, or nil.
+	// Delivery says how a broker has delivered the message to a program. It is nil if the message
+	// did not go through a broker, as with an HTTP request or an in-process test.
 	Delivery *op.Delivery
 }
 
-// Operations returns those of the handlers, and those of the relays.
+// Operations returns the handler's operations and the relay's operations, each for all messages
+// together.
 func (run *FaultFreeRun) Operations() (handlers, relays []op.Operation) {
 	for _, w := range run.Works {
 		handlers = append(handlers, w.Handler...)
@@ -66,8 +93,12 @@ func (run *FaultFreeRun) Operations() (handlers, relays []op.Operation) {
 	return handlers, relays
 }
 
-// Divide adds the work of a program for the next message. Its steps belong to the
-// relay from the first poll on whose shape isRelay holds, and to the handler before.
+// Divide appends a Work to run.Works for the next message of an end-to-end test. It splits all,
+// which holds every operation of the program for that message, between the handler and the outbox
+// relay. The relay's part begins at the first poll for whose statement shape isRelay reports true.
+//
+// Divide also sets run.AcksEarly if the handler goes on working after its last acknowledgement, or
+// never acknowledges the message.
 func (run *FaultFreeRun) Divide(all *op.Work, isRelay func(shape string) bool) {
 	w := Work{Delivery: all.Delivery}
 	worksAfterAck := false
@@ -75,11 +106,16 @@ func (run *FaultFreeRun) Divide(all *op.Work, isRelay func(shape string) bool) {
 		switch {
 		case o.Kind == op.Ack:
 			worksAfterAck = false
-			if o.Occurrence == 1 || o.Occurrence == 2 && o.Name == op.Acknowledgement { // beyond that, a client may send several as one
+			// Later occurrences are left out because their number varies: a client may combine
+			// several acknowledgements into one.
+			if o.Occurrence == 1 || o.Occurrence == 2 && o.Name == op.Acknowledgement {
 				w.Acks = append(w.Acks, o.ID())
 			}
 		case o.Kind == op.Poll && !isRelay(o.Shape):
-		case o.Kind == op.Poll, w.Relay != nil && (o.IsOutgoing() || o.Occurrence == 1): // how a relay batches its statements depends on when it polls
+			// This background query is not the relay's, so it gets no faults.
+		case o.Kind == op.Poll, w.Relay != nil && (o.IsOutgoing() || o.Occurrence == 1):
+			// The relay's repeated statements are left out, because how a relay batches its
+			// statements depends on when it polls.
 			w.Relay = append(w.Relay, o)
 		case w.Relay == nil:
 			w.Handler = append(w.Handler, o)
@@ -91,7 +127,8 @@ func (run *FaultFreeRun) Divide(all *op.Work, isRelay func(shape string) bool) {
 	run.AcksEarly = run.AcksEarly || worksAfterAck || !slices.Contains(w.Acks, op.Acknowledgement.First())
 }
 
-// targets returns the steps that get a fault. Of those that a loop repeats, these are the first two and the last.
+// faultTargets returns the operations at which faults are injected. If a loop repeats an operation
+// with the same text, only the first two repetitions and the last repetition are returned.
 func faultTargets(operations []op.Operation) (chosen []op.Operation) {
 	total := map[string]int{}
 	seen := map[string]int{}
@@ -107,8 +144,11 @@ func faultTargets(operations []op.Operation) (chosen []op.Operation) {
 	return chosen
 }
 
-// twinOf returns the first message that a program handles just as it does message i: it comes by the
-// same route, and leads to the same statements in the same transactions. For a function, that is i.
+// firstEquivalentOf returns the index of the first message that a program handles in the same way
+// as message i: the message arrives on the same topic, and leads to the same statements in the same
+// transactions. The result is i if no earlier message qualifies, and always in an in-process test.
+//
+// End-to-end runs are slow, so only the first of several equivalent messages gets all faults.
 func (run *FaultFreeRun) firstEquivalentOf(i int) int {
 	route := func(w Work) string {
 		if w.Delivery == nil {
@@ -124,11 +164,14 @@ func (run *FaultFreeRun) firstEquivalentOf(i int) int {
 	})
 }
 
+// isSameOperation reports whether two operations, made for different messages, do the same apart
+// from their values: they have the same ID and statement shape, and both or neither autocommit.
 func isSameOperation(a, b op.Operation) bool {
 	return a.ID() == b.ID() && a.Shape == b.Shape && a.Autocommits == b.Autocommits
 }
 
-// handlerOf returns the steps of the handler for message i, unless its twin gets their faults.
+// handlerOf returns the handler's operations for message i. It returns nil if an earlier message is
+// handled in the same way, since the faults are then injected for the earlier message only.
 func (run *FaultFreeRun) handlerOf(i int) []op.Operation {
 	if run.firstEquivalentOf(i) < i {
 		return nil
@@ -136,7 +179,9 @@ func (run *FaultFreeRun) handlerOf(i int) []op.Operation {
 	return run.Works[i].Handler
 }
 
-// relayOf returns the steps of the relay for message i. In a program, each gets its faults only with the first message that has it.
+// relayOf returns the relay's operations for message i at which faults are injected. In an
+// end-to-end test, it leaves out each operation that the relay has also made for an earlier
+// message.
 func (run *FaultFreeRun) relayOf(i int) []op.Operation {
 	return slices.DeleteFunc(faultTargets(run.Works[i].Relay), func(o op.Operation) bool {
 		return run.IsProgram && slices.ContainsFunc(run.Works[:i], func(earlier Work) bool {
@@ -145,7 +190,9 @@ func (run *FaultFreeRun) relayOf(i int) []op.Operation {
 	})
 }
 
-// staysInOrder reports whether a broker gives two messages to one consumer, one after the other.
+// staysInOrder reports whether the broker guarantees that one consumer gets the messages i and j
+// one after the other, as Kafka does for messages with the same topic and key. Such messages cannot
+// race.
 func (run *FaultFreeRun) staysInOrder(i, j int) bool {
 	a, b := run.Works[i].Delivery, run.Works[j].Delivery
 	return a != nil && b != nil && a.Log != "" && a.Log == b.Log && a.Key != "" && a.Key == b.Key

@@ -12,7 +12,8 @@ import (
 
 const ack = "acknowledgement"
 
-// work returns one with the given steps, whose kinds follow from their names. A write outside BEGIN and COMMIT commits itself.
+// newWork returns a work with the named operations. The first word of each name determines the kind
+// of the operation. A write outside BEGIN and COMMIT is an autocommit write.
 func newWork(isRelay bool, names ...string) *op.Work {
 	w := op.NewWork(0, isRelay)
 	isInTx := false
@@ -53,7 +54,8 @@ func newWork(isRelay bool, names ...string) *op.Work {
 	return w
 }
 
-// function returns the reference of a function that makes the same steps for each of n messages.
+// inProcessRun returns the fault-free run of an in-process test with n messages, in which the
+// handler and the relay make the named operations for each message.
 func inProcessRun(n int, handler []string, relay ...string) *FaultFreeRun {
 	run := new(FaultFreeRun)
 	for range n {
@@ -68,7 +70,9 @@ func inProcessRun(n int, handler []string, relay ...string) *FaultFreeRun {
 	return run
 }
 
-// program is like function. Each message comes as the given delivery, or as a request if that is nil.
+// endToEndRun returns the fault-free run of an end-to-end test with n messages, in which the
+// program makes the named operations for each message. Each message arrives as the delivery d, or
+// as a request if d is nil.
 func endToEndRun(n int, d *op.Delivery, names ...string) *FaultFreeRun {
 	run := &FaultFreeRun{IsProgram: true}
 	for range n {
@@ -79,7 +83,8 @@ func endToEndRun(n int, d *op.Delivery, names ...string) *FaultFreeRun {
 	return run
 }
 
-// Users store these names, in Accept and in -run. Together they have each check.
+// TestScenarios pins the names and the order of the scenarios for various fault-free runs. Users
+// store these names in calls of Accept and in -run patterns, so they must not change.
 func TestScenarios(t *testing.T) {
 	fixedPort := endToEndRun(1, nil, "UPDATE a", ack)
 	fixedPort.FixedPort = 8080
@@ -92,8 +97,10 @@ func TestScenarios(t *testing.T) {
 		name   string
 		method Method
 		run    *FaultFreeRun
-		// want lists the trials, each without "message " at its start.
+		// want lists the expected names of the scenarios, without the prefix "message ", separated
+		// by semicolons or newlines.
 		want string
+		// note holds the expected notes about omitted scenarios, joined by "; ".
 		note string
 	}{
 		{name: "a transaction", method: Messages, run: inProcessRun(1, []string{"BEGIN", "UPDATE a", "COMMIT"}), want: `

@@ -8,10 +8,13 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
-// This file lists the trials for what happens to a service in operation: backlogs, deployments and broken connections.
-// Each gets one run at the step where it matters most, and not one at each step.
+// This file lists the scenarios for events of production: backlogs, deployments and broken
+// connections. Each event is tried at the operation where it matters most, rather than at every
+// operation.
 
-// production returns those trials. Most need a second message, and a sign that it has been handled.
+// production returns the scenarios for backlogs, starts, shutdowns, broken connections and fallback
+// relays. Most of these need a second message, and an acknowledgement that shows when a message has
+// been handled, and are left out otherwise.
 func (p planner) production() []*Scenario {
 	if len(p.Works) < 2 || p.AcksEarly {
 		return slices.Concat(p.fallbackRelayFaults(), p.firstStart())
@@ -20,14 +23,18 @@ func (p planner) production() []*Scenario {
 		p.fallbackRelayFaults(), p.firstStart(), p.consumerBacklogs(), p.relayBacklogs(), p.disconnections())
 }
 
-// consumerBacklogs lets the first two messages wait in the broker before a program starts.
+// consumerBacklogs returns the scenarios in which the first two messages already wait in the broker
+// when the program starts. The program's first operation is then slow, fails, or coincides with
+// SIGTERM. In a further scenario, a malformed message waits in front of a valid message.
 func (p planner) consumerBacklogs() (scenarios []*Scenario) {
 	first, second := p.Works[0], p.Works[1]
 	at := slices.IndexFunc(first.Handler, func(o op.Operation) bool { return o.Risk != op.Unconfirmed })
 	if first.Delivery == nil || second.Delivery == nil || at < 0 {
 		return nil
 	}
-	// Which of two messages a program takes up first is left to chance, and any that fails may come again with the other.
+	// With a backlog, it is left to chance which message the program takes first, and a message
+	// that fails may be redelivered together with the other message. These scenarios can therefore
+	// show the wrong results of duplicates, races and crashes.
 	repeats := []*fault.Kind{fault.Duplicate, fault.DuplicateRace, fault.Race, fault.Overtaking, fault.Crash}
 	add := func(kind *fault.Kind, when string, messages ...int) {
 		scenarios = append(scenarios, &Scenario{
@@ -56,7 +63,9 @@ func (p planner) consumerBacklogs() (scenarios []*Scenario) {
 	return scenarios
 }
 
-// relayBacklogs lets the rows of the first two messages wait before the relay reads.
+// relayBacklogs returns the scenarios in which the outbox rows of the first two messages are both
+// stored before the relay reads either row. Sending the first row or the second row then fails
+// once, or the program gets SIGTERM while it sends the first row.
 func (p planner) relayBacklogs() (scenarios []*Scenario) {
 	firstOutgoing := func(w Work) int { return slices.IndexFunc(w.Relay, op.Operation.IsOutgoing) }
 	if firstOutgoing(p.Works[0]) < 0 || firstOutgoing(p.Works[1]) < 0 {
@@ -90,7 +99,8 @@ func (p planner) relayBacklogs() (scenarios []*Scenario) {
 	return scenarios
 }
 
-// disconnections disturbs an idle program between its first two messages.
+// disconnections returns the scenarios in which the broker restarts, or the consumer group
+// rebalances, while the program is idle between its first two messages.
 func (p planner) disconnections() (scenarios []*Scenario) {
 	add := func(kind *fault.Kind, script Script, when string) {
 		scenarios = append(scenarios, &Scenario{
@@ -107,7 +117,9 @@ func (p planner) disconnections() (scenarios []*Scenario) {
 	return scenarios
 }
 
-// firstStart makes a request while a server may still be setting itself up.
+// firstStart returns a scenario in which the first request arrives while a server is still setting
+// up a new database. It returns nil unless the program runs statements as it starts, and the
+// request leads to a publish or to an HTTP call that writes.
 func (p planner) firstStart() []*Scenario {
 	w := p.Works[0]
 	hasOutgoing := slices.ContainsFunc(slices.Concat(w.Handler, w.Relay), op.Operation.IsOutgoing)
@@ -120,7 +132,10 @@ func (p planner) firstStart() []*Scenario {
 	}}
 }
 
-// wakenings disturbs a relay that only sends what a handler has failed to. It has no undisturbed step, but must repeat that publish.
+// fallbackRelayFaults returns the scenarios for a fallback relay, which only sends what the handler
+// has failed to send, and so sends nothing in the fault-free run. Each scenario has two faults: the
+// handler's first publish or writing HTTP call fails, which gives the relay work, and the relay's
+// retry of that operation then meets a crash or another failure.
 func (p planner) fallbackRelayFaults() (scenarios []*Scenario) {
 	if _, relays := p.Operations(); !p.HasRelay || slices.ContainsFunc(relays, op.Operation.IsOutgoing) {
 		return nil

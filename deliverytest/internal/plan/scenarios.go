@@ -10,62 +10,107 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
-// A Scenario is the plan for one disturbed run.
+// This file defines a scenario, and lists the scenarios with duplicates, races, faults at single
+// operations, and changed orders of messages.
+
+// A Scenario is the plan for one run of the service: which messages to deliver in which way, and
+// which faults to inject. Each scenario becomes a subtest.
 type Scenario struct {
 	// Kind is the kind of fault under which the scenario is named and reported, such as "crash".
 	Kind *fault.Kind
-	// Subject names the scenario's messages, such as "message 1".
+	// Subject names the messages that the scenario is about, such as "message 1". It is the first
+	// part of the subtest's name.
 	Subject string
 	// When is a clause that describes the scenario, such as "message 1 comes twice".
 	When string
-	// Repeats lists further kinds whose wrong results this scenario can show, beside those in
-	// [fault.Kind.Repeats]. See [Scenario.RepeatedKinds].
-	Repeats  []*fault.Kind
-	Script   Script
+	// Repeats lists further kinds of fault whose wrong results this scenario can show too, beside
+	// the kinds in [fault.Kind.Repeats]. See [Scenario.RepeatedKinds].
+	Repeats []*fault.Kind
+	// Script selects the procedure by which the engine delivers the scenario's messages.
+	Script Script
+	// Messages holds the indexes of the test's messages that the Script works with. Each constant
+	// of type [Script] says what the elements mean.
 	Messages []int
-	// Faults lists what is injected, in order. It is empty if only the order of messages is changed.
+	// Faults lists the faults to inject, in order. It is empty if the scenario only repeats or
+	// reorders messages.
 	Faults []fault.Fault
-	// Swap, unless it is 0, is a message that may as well take effect before its predecessor.
+	// Swap is the index of a message that may take effect either before or after the preceding
+	// message, so that the final states of both orders count as right. It is 0 if there is no such
+	// message.
 	Swap int
-	// Shorter, if set, is the failure at the step of this outage, which may show that both are the same.
+	// Shorter is set for some outages, and is the scenario in which the same operation fails only
+	// once. If the service does not use the server again after that single failure, the outage
+	// would show nothing new, and is skipped.
 	Shorter *Scenario
-	// IsLong is set if the run must wait out a backoff.
+	// IsLong is true if the run is expected to be slow, because it must wait for the program's
+	// backoff.
 	IsLong bool
 }
 
-// A Script is a way to deliver the Messages of a trial. Those before them come as usual.
+// A Script names the procedure by which the engine delivers the messages in [Scenario.Messages].
+// The test's earlier messages are delivered first, without faults.
 type Script int
 
 const (
-	Duplicate    Script = iota // the first comes again after the second
-	Race                       // one process is paused with the first, and another gets the second
-	Redeliver                  // the only one meets the fault, and comes until it is acknowledged
-	Request                    // the only one meets the fault, and does not come again
-	Overtake                   // the next one comes while the only one hangs
-	RelayRace                  // two relays start on the rows of the only one
-	Order                      // they come in this order
-	OutOfOrder                 // the first comes after all later ones up to the second
-	Backlog                    // they wait in the broker while the program is down
-	Poison                     // likewise, and the first is made unreadable
-	RelayBacklog               // their rows wait for the relay
-	Reconnect                  // the broker restarts before the only one
-	Regroup                    // the group rebalances before the only one
-	FirstRequest               // the only one comes as soon as a program that starts on a new database takes it
+	// Duplicate delivers all messages up to Messages[1], and then delivers Messages[0] a second
+	// time.
+	Duplicate Script = iota
+	// Race pauses one process while it handles Messages[0], and meanwhile gives Messages[1] to a
+	// second process.
+	Race
+	// Redeliver injects the fault while the service handles Messages[0], and delivers that message
+	// again until the service acknowledges it.
+	Redeliver
+	// Request injects the fault while the service handles Messages[0], and does not repeat that
+	// request if it fails.
+	Request
+	// Overtake makes an operation for Messages[0] hang, and meanwhile delivers the test's next
+	// message.
+	Overtake
+	// RelayRace lets the outbox relays of two replicas work at the same time on the rows that
+	// Messages[0] has stored.
+	RelayRace
+	// Order delivers the messages in the order in which Messages lists them.
+	Order
+	// OutOfOrder holds back Messages[0], and delivers it after all later messages up to
+	// Messages[1].
+	OutOfOrder
+	// Backlog puts Messages into the broker while the program is down, and then starts the program.
+	Backlog
+	// Poison puts Messages into the broker while the program is down, with a malformed body for
+	// Messages[0], and then starts the program.
+	Poison
+	// RelayBacklog holds back the outbox relay until the handler has stored the rows of all
+	// Messages.
+	RelayBacklog
+	// Reconnect restarts the broker, which cuts the program's connections, and then delivers
+	// Messages[0].
+	Reconnect
+	// Regroup makes the program's consumer group rebalance, and then delivers Messages[0].
+	Regroup
+	// FirstRequest starts the program on a new database, and sends Messages[0] as soon as the
+	// program's port is open.
+	FirstRequest
 )
 
-// RepeatedKinds returns the kinds whose wrong results t can show too, in part by chance. An Accept
-// for one of these kinds also covers t, so t is judged after the scenarios of these kinds.
+// RepeatedKinds returns the other kinds of fault whose wrong results s can show too, in part by
+// chance. For example, a backlog can show the same wrong result as a duplicate. An Accept for one
+// of these kinds also covers s, so s is judged after the scenarios of these kinds.
 func (s *Scenario) RepeatedKinds() []*fault.Kind { return slices.Concat(s.Kind.Repeats, s.Repeats) }
 
-// KeepsOrder reports whether the messages of t first come in their usual order, one after the other.
+// KeepsOrder reports whether s delivers each message for the first time in the test's order, and
+// only after the preceding message has been handled.
 func (s *Scenario) KeepsOrder() bool {
 	return s.Swap == 0 && s.Script != Order && s.Script != OutOfOrder
 }
 
-// Label names the kind of t and the operation of its last fault, as in "crash at COMMIT".
+// Label names the scenario's kind of fault and the operation of its last fault, as in
+// "crash at COMMIT". Users store labels in calls of Accept.
 func (s *Scenario) Label() string { return s.Kind.Name + s.Place() }
 
-// Place returns the end of the label, such as " at COMMIT". It is "" if no fault has an operation.
+// Place returns the part of [Scenario.Label] that names the operation of the last fault, such as
+// " at COMMIT", or " within UPDATE orders" for a write that is paused before it commits. Place
+// returns "" if that fault has no operation, or if there is no fault.
 func (s *Scenario) Place() string {
 	if len(s.Faults) == 0 {
 		return ""
@@ -80,24 +125,31 @@ func (s *Scenario) Place() string {
 	}
 }
 
-// isRace reports whether t interleaves two processes.
+// isRace reports whether s pauses one process so that a second process can race with it.
 func (s *Scenario) isRace() bool {
 	return slices.ContainsFunc(s.Faults, func(f fault.Fault) bool { return f.Kind.IsRace() })
 }
 
-// Name returns that of the subtest.
+// Name returns the name of the scenario's subtest, such as "message 1/crash at COMMIT".
 func (s *Scenario) Name() string { return s.Subject + "/" + s.Label() }
 
-// A planner lists the trials for one question.
+// A planner lists the scenarios of one test, from the test's fault-free run and the method that the
+// test has called.
 type planner struct {
+	// FaultFreeRun lists the operations that the service makes without a fault.
 	*FaultFreeRun
+	// Method is the method of Service that the test has called, such as Messages.
 	Method
 }
 
-// Scenarios returns the trials that can be played, and notes about what they leave out.
+// Scenarios returns the scenarios for a test that has called the given method and has made the
+// given fault-free run, in the order in which they are to be judged. The notes tell the user which
+// scenarios are left out, and why.
 func Scenarios(method Method, run *FaultFreeRun) (scenarios []*Scenario, notes []string) {
 	switch p := (planner{run, method}); {
-	case method == Messages && run.AcksEarly: // a crash shows the harm of that, and the others can only doubt
+	case method == Messages && run.AcksEarly:
+		// The faults come first, because a crash shows that an early acknowledgement loses a
+		// message, whereas the other scenarios can only end as inconclusive.
 		scenarios = slices.Concat(p.faults(), p.duplicates(), p.races(), p.relayRaces(), p.production())
 	case method == Messages:
 		scenarios = slices.Concat(p.duplicates(), p.races(), p.faults(), p.relayRaces(), p.production())
@@ -108,6 +160,8 @@ func Scenarios(method Method, run *FaultFreeRun) (scenarios []*Scenario, notes [
 	default:
 		scenarios = slices.Concat(p.outOfOrderMessages(), p.races())
 	}
+	// Scenarios that can repeat the wrong results of other kinds of fault go last, because their
+	// verdicts depend on the verdicts for those kinds.
 	slices.SortStableFunc(scenarios, func(a, b *Scenario) int {
 		return min(1, len(a.RepeatedKinds())) - min(1, len(b.RepeatedKinds()))
 	})
@@ -125,6 +179,7 @@ func Scenarios(method Method, run *FaultFreeRun) (scenarios []*Scenario, notes [
 		notes = append(notes,
 			"no backlog, shutdown or cut connection is tried, since those need an acknowledgement after the work")
 	}
+	// Remove the races that cannot be run with this program, and say so in a note.
 	var leftOut []string
 	note := ""
 	scenarios = slices.DeleteFunc(scenarios, func(s *Scenario) bool {
@@ -149,11 +204,17 @@ func Scenarios(method Method, run *FaultFreeRun) (scenarios []*Scenario, notes [
 	return scenarios, notes
 }
 
-// paused returns a copy of t for each step of its first message at which a race can begin. Until its first
-// statement has run, a process might as well not have begun. A write outside a transaction is also
-// paused before its commit, since a condition such as WHERE NOT EXISTS does not see what is uncommitted.
+// withPauses returns a copy of the race scenario s for each point at which the first process can be
+// paused. The operations are those that the first process makes for s.Messages[0]. The points are:
 //
-// If the process holds a lock that it would delete without asking whose it is, so would another replica. The race is then also tried without that lock.
+//   - Before each operation, once an operation other than BEGIN has run. Until then, the process
+//     might as well not have started.
+//   - Before the commit of a write outside a transaction, since a condition such as WHERE NOT
+//     EXISTS does not see the uncommitted rows of another process.
+//
+// If the paused process holds a lock that it later deletes without checking the owner, then another
+// replica could delete the lock in the same way. The race is then also tried with that lock
+// deleted.
 func withPauses(s Scenario, operations []op.Operation) (scenarios []*Scenario) {
 	add := func(kind *fault.Kind, o op.Operation) *Scenario {
 		s := s
@@ -163,7 +224,9 @@ func withPauses(s Scenario, operations []op.Operation) (scenarios []*Scenario) {
 	}
 	hasBegun := false
 	for _, o := range faultTargets(operations) {
-		if hasBegun && o.Kind != op.Poll && o.Kind != op.HTTPResponse { // the next step follows that at once
+		// A poll or an HTTP response needs no pause of its own, since the next operation follows at
+		// once.
+		if hasBegun && o.Kind != op.Poll && o.Kind != op.HTTPResponse {
 			add(fault.Pause, o)
 			if lock := ownerlessLockAt(o, operations); lock != "" {
 				expired := add(fault.ExpiredLock, o)
@@ -181,7 +244,9 @@ func withPauses(s Scenario, operations []op.Operation) (scenarios []*Scenario) {
 	return scenarios
 }
 
-// ownerlessLockAt returns a lock that is taken before s, and is deleted after it whoever holds it, or "".
+// ownerlessLockAt returns the name of a lock that the process holds at the operation o, and that a
+// later operation deletes without checking who holds it, as a plain Redis DEL does. It returns ""
+// if there is no such lock. The operations must include o.
 func ownerlessLockAt(o op.Operation, operations []op.Operation) string {
 	at := slices.IndexFunc(operations, func(other op.Operation) bool { return other.ID() == o.ID() })
 	isHeld := map[string]bool{}
@@ -198,6 +263,8 @@ func ownerlessLockAt(o op.Operation, operations []op.Operation) string {
 	return ""
 }
 
+// duplicates returns the scenarios in which a message is delivered twice: twice in a row, again
+// after the test's last message, and to two replicas at once.
 func (p planner) duplicates() (scenarios []*Scenario) {
 	last := len(p.Works) - 1
 	for i, w := range p.Works {
@@ -223,7 +290,9 @@ func (p planner) duplicates() (scenarios []*Scenario) {
 	return scenarios
 }
 
-// races pairs each message with the next. They must end as if one had come after the other.
+// races returns the scenarios in which two replicas handle two consecutive messages at once, with
+// either replica paused. The final state must be the same as if one message had come after the
+// other.
 func (p planner) races() (scenarios []*Scenario) {
 	for j := 1; j < len(p.Works); j++ {
 		if p.Method == Messages && p.staysInOrder(j-1, j) {
@@ -240,7 +309,9 @@ func (p planner) races() (scenarios []*Scenario) {
 	return scenarios
 }
 
-// faults gives each step the rows of the table that fit it.
+// faults returns the scenarios that inject a fault at a single operation. Each operation of the
+// handler and of the relay gets each applicable kind in [fault.Table], and acknowledgements get a
+// crash.
 func (p planner) faults() (scenarios []*Scenario) {
 	for i := range p.Works {
 		scenarios = append(scenarios, p.faultsAt(i, faultTargets(p.handlerOf(i)), false)...)
@@ -257,7 +328,10 @@ func (p planner) faults() (scenarios []*Scenario) {
 	return scenarios
 }
 
-// faultsAt returns the trials for the steps of the handler or the relay. In a program, they get one outage of each server.
+// faultsAt returns a scenario for each of the given operations of message i and each kind of fault
+// that fits the operation. isRelay says whether the operations are the relay's or the handler's. In
+// an end-to-end test, where outages are slow, only the first operation on each server gets an
+// outage.
 func (p planner) faultsAt(i int, operations []op.Operation, isRelay bool) (scenarios []*Scenario) {
 	hasOutage := map[string]bool{}
 	hasOutageInTx := false
@@ -273,11 +347,16 @@ func (p planner) faultsAt(i int, operations []op.Operation, isRelay bool) (scena
 			case isOutage && hasOutage[o.Server]:
 				continue
 			case kind.IsAmbiguous() && o.Kind == op.Publish && isRelay && !p.IsProgram:
-				continue // the next round of a function repeats it, as after a crash at the next step
+				// In an in-process test, the relay's next round repeats the publish, just as it
+				// does after a crash at the next operation. This scenario would show nothing new.
+				continue
 			case isOutage && p.IsProgram:
 				s.IsLong = true
 				hasOutage[o.Server] = true
-			case isOutage && o.Kind == op.Write && !o.Autocommits && !hasOutageInTx: // its error is another than that of a failure
+			case isOutage && o.Kind == op.Write && !o.Autocommits && !hasOutageInTx:
+				// The outage at the first write in a transaction always runs, and so gets no
+				// Shorter: it ends the session, which gives the service another error than a single
+				// failure does.
 				hasOutageInTx = true
 			case isOutage:
 				s.Shorter = byKind[kind.Prolongs]
@@ -289,6 +368,8 @@ func (p planner) faultsAt(i int, operations []op.Operation, isRelay bool) (scena
 	return scenarios
 }
 
+// withFault returns a scenario that injects one fault of the given kind at the operation at of
+// message i. The clause when describes the scenario in reports.
 func (p planner) withFault(i int, kind *fault.Kind, at op.ID, when string) *Scenario {
 	s := &Scenario{
 		Kind: kind, Subject: p.NameOf(i), When: when,
@@ -300,8 +381,13 @@ func (p planner) withFault(i int, kind *fault.Kind, at op.ID, when string) *Scen
 	return s
 }
 
-// twinFaults gives the first twin of a message those faults in which it matters that the other has left something.
-// After a crash, the next process starts beside that, and has forgotten it. A failed write that no transaction covers leaves an old value, and not none.
+// leftoverStateFaults returns a few scenarios for message i if that message otherwise gets no
+// faults, because it is the first to be handled in the same way as its predecessor. In these
+// scenarios, it matters that the predecessor has left data behind:
+//
+//   - After a crash, the new process starts with that data in its stores, but not in its memory.
+//   - A failed write outside a transaction, such as a Redis SET, leaves an old value rather than
+//     none.
 func (p planner) leftoverStateFaults(i int) (scenarios []*Scenario) {
 	if p.firstEquivalentOf(i) != i-1 {
 		return nil
@@ -322,19 +408,25 @@ func (p planner) leftoverStateFaults(i int) (scenarios []*Scenario) {
 	return scenarios
 }
 
-// lostAcks returns the acknowledgements for message i whose loss makes something come again, and is worth a run.
+// lostAcks returns the acknowledgements for message i before which a crash is tried, because losing
+// them causes a redelivery. It returns nil if an equivalent earlier message already gets those
+// crashes.
 func (p planner) lostAcks(i int) []op.ID {
 	switch w := p.Works[i]; {
 	case p.firstEquivalentOf(i) < i:
 		return nil
-	case p.Method == Requests && w.Delivery == nil: // nobody makes the request again
+	case p.Method == Requests && w.Delivery == nil:
+		// The first acknowledgement is the response to the request. Nobody repeats the request if
+		// that response is lost.
 		return slices.DeleteFunc(slices.Clone(w.Acks), func(ack op.ID) bool { return ack == op.Acknowledgement.First() })
 	default:
 		return w.Acks
 	}
 }
 
-// overtakings lets the next message come while a program is at work on message i, so that it has two in its hands.
+// overlappingMessages returns the scenarios in which the next message arrives while an operation
+// for message i hangs, so that the program works on two messages at once. Only end-to-end tests get
+// them.
 func (p planner) overlappingMessages(i int) (scenarios []*Scenario) {
 	if !p.IsProgram || i+1 == len(p.Works) {
 		return nil
@@ -351,11 +443,14 @@ func (p planner) overlappingMessages(i int) (scenarios []*Scenario) {
 		})
 	}
 	bothUseBroker := p.Works[i].Delivery != nil && p.Works[i+1].Delivery != nil
-	// The acknowledgement of the later message may cover the earlier. An early one loses that in any crash.
+	// Acknowledging the later message may also acknowledge the unfinished earlier message, as a
+	// Kafka offset does, and a crash then loses the earlier message. A program that acknowledges
+	// early does not need this scenario, since it loses a message in any crash.
 	if operations := p.handlerOf(i); len(operations) > 0 && bothUseBroker && !p.AcksEarly {
 		add(", and the process then crashes", fault.Crash, operations[0])
 	}
-	// The mark of a relay may cover a row that it has not read.
+	// A relay that marks rows as sent may also mark a row that was stored after the relay had read
+	// its batch, and which the relay has therefore never sent.
 	relay := p.relayOf(i)
 	if at := slices.IndexFunc(relay, op.Operation.IsOutgoing); at >= 0 {
 		add("", fault.Delay, relay[at])
@@ -363,7 +458,8 @@ func (p planner) overlappingMessages(i int) (scenarios []*Scenario) {
 	return scenarios
 }
 
-// relayRaces lets the relays of two replicas make a round at once, when the first message that gives them work has come.
+// relayRaces returns the scenarios in which the outbox relays of two replicas each make a round at
+// the same time. They use the first message that gives the relay work.
 func (p planner) relayRaces() []*Scenario {
 	i := slices.IndexFunc(p.Works, func(w Work) bool { return len(w.FirstRound) > 0 })
 	if i < 0 {
@@ -376,7 +472,9 @@ func (p planner) relayRaces() []*Scenario {
 	return withPauses(race, p.Works[i].FirstRound)
 }
 
-// orders permutes the first two messages, the first three and so on, since a final state would hide the earlier ones.
+// orders returns a scenario for each changed order of the first two messages, of the first three
+// messages, and so on. Shorter sequences are tried separately, because a later message could
+// overwrite the wrong state that earlier messages have left.
 func (p planner) orders() (scenarios []*Scenario) {
 	orders := [][]int{{0}}
 	for newest := 1; newest < len(p.Works); newest++ {
@@ -385,7 +483,9 @@ func (p planner) orders() (scenarios []*Scenario) {
 			for at := newest; at >= 0; at-- {
 				order := slices.Insert(slices.Clone(order), at, newest)
 				longer = append(longer, order)
-				if at == newest { // the shorter order has its own trial
+				// An order that ends with the newest message only extends a shorter order, which
+				// has its own scenario.
+				if at == newest {
 					continue
 				}
 				var numbers []string
@@ -403,7 +503,8 @@ func (p planner) orders() (scenarios []*Scenario) {
 	return scenarios
 }
 
-// latecomers holds back each message until after each later one.
+// outOfOrderMessages returns a scenario for each pair of messages, in which the older message is
+// held back until after the newer message, and should then change nothing.
 func (p planner) outOfOrderMessages() (scenarios []*Scenario) {
 	for newest := range p.Works {
 		for late := range newest {
