@@ -15,7 +15,10 @@ var t *testing.T
 
 func TestExamples(parent *testing.T) {
 	for name, example := range map[string]func(){
-		"messages": ExampleService_Messages, "requests": ExampleService_Requests, "late": ExampleService_Late, "state": ExampleState,
+		"messages": ExampleService_Messages,
+		"requests": ExampleService_Requests,
+		"late":     ExampleService_Late,
+		"state":    ExampleState,
 	} {
 		parent.Run(name, func(sub *testing.T) { t = sub; example() })
 	}

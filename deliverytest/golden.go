@@ -33,9 +33,11 @@ var (
 
 // claimFile returns the name of the recorded file for a question of t, relative to its package.
 func claimFile(t *testing.T, q plan.Method) (string, error) {
-	name := filepath.Join("testdata", "deliverytest", notInFileName.ReplaceAllString(t.Name(), "_")+"."+string(q)+".json")
+	base := notInFileName.ReplaceAllString(t.Name(), "_") + "." + string(q) + ".json"
+	name := filepath.Join("testdata", "deliverytest", base)
 	if _, isTaken := filesInUse.LoadOrStore(name, true); isTaken {
-		return "", fmt.Errorf("a second call of %s would have the same golden file; put each into a subtest of its own", q)
+		return "", fmt.Errorf("a second call of %s would have the same golden file; "+
+			"put each into a subtest of its own", q)
 	}
 	t.Cleanup(func() { filesInUse.Delete(name) })
 	return name, nil
@@ -43,14 +45,16 @@ func claimFile(t *testing.T, q plan.Method) (string, error) {
 
 // compareWithFile returns an error unless the file has the undisturbed result. If the environment asks for it, it writes the file.
 func compareWithFile(t *testing.T, test *engine.Test, name string) (note string, err error) {
-	final, recorder := test.FinalState(), test.Recorder()
+	final := test.FinalState()
+	recorder := test.Recorder()
 	recorded, err := readFile(name)
 	if isRecording() {
 		return record(test, name, recorded)
 	}
 	command := fmt.Sprintf("%s=1 go test -run '%s'", recordVariable, pattern(t))
 	if errors.Is(err, fs.ErrNotExist) {
-		return "", fmt.Errorf("the final state of the fault-free run is not recorded yet. Check that it has each effect that you expect:\n%sThen write %s with: %s",
+		return "", fmt.Errorf("the final state of the fault-free run is not recorded yet. "+
+			"Check that it has each effect that you expect:\n%sThen write %s with: %s",
 			recorder.Record(final).Encode(), name, command)
 	} else if err != nil {
 		return "", err
@@ -61,10 +65,13 @@ func compareWithFile(t *testing.T, test *engine.Test, name string) (note string,
 		}
 	}
 	if differences := recorder.Diff(recorded, final); len(differences) > 0 {
-		return "", fmt.Errorf("without any fault, the final state differs from %s: %s\nIf this is intended, record it again: %s", name, describeChanges(differences), command)
+		return "", fmt.Errorf("without any fault, the final state differs from %s: %s\n"+
+			"If this is intended, record it again: %s", name, describeChanges(differences), command)
 	}
 	isUnknown := recorded.Unknown()
-	if added := slices.DeleteFunc(final.Without(test.Ignores).Sources(), func(s string) bool { return !isUnknown(s, "") }); len(added) > 0 {
+	sources := final.Without(test.Ignores).Sources()
+	added := slices.DeleteFunc(sources, func(s string) bool { return !isUnknown(s, "") })
+	if len(added) > 0 {
 		note = fmt.Sprintf("%s is older than these tables, and does not cover them: %s", name, strings.Join(added, ", "))
 	}
 	return note, nil
@@ -81,9 +88,11 @@ func record(test *engine.Test, name string, earlier *state.GoldenFile) (note str
 	if earlier != nil {
 		differences = test.Recorder().Diff(earlier, test.FinalState())
 	}
-	switch isCI := !slices.Contains([]string{"", "0", "false"}, strings.ToLower(os.Getenv("CI"))); {
+	isCI := !slices.Contains([]string{"", "0", "false"}, strings.ToLower(os.Getenv("CI")))
+	switch {
 	case len(differences) > 0 && isCI:
-		return "", fmt.Errorf("the final state differs from %s, which is not overwritten while CI is set: %s", name, describeChanges(differences))
+		return "", fmt.Errorf("the final state differs from %s, which is not overwritten while CI is set: %s",
+			name, describeChanges(differences))
 	case len(differences) > 0: // the log of a test that passes shows only with -v
 		fmt.Printf("recording changes %s: %s\n", name, describeChanges(differences))
 	case earlier != nil && earlier.HasSameFields(file):
@@ -100,7 +109,8 @@ func describeChanges(differences []state.Difference) string {
 	}
 	text := strings.Join(texts, "\nand ")
 	if slices.ContainsFunc(differences, state.Difference.IsIdentity) {
-		text += "\nA key or an ID has changed. That is often a bug: old and new messages no longer count as duplicates, or no longer stay in order"
+		text += "\nA key or an ID has changed. That is often a bug: " +
+			"old and new messages no longer count as duplicates, or no longer stay in order"
 	}
 	return text
 }

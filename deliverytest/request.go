@@ -35,7 +35,8 @@ var client = &http.Client{
 func (p *Process) Sender(port int) Handler[Request] {
 	addr := p.Addr(port)
 	return func(ctx context.Context, m Request) error {
-		r, err := http.NewRequestWithContext(ctx, cmp.Or(m.Method, "POST"), "http://"+addr+"/"+strings.TrimPrefix(m.Path, "/"), strings.NewReader(m.Body))
+		url := "http://" + addr + "/" + strings.TrimPrefix(m.Path, "/")
+		r, err := http.NewRequestWithContext(ctx, cmp.Or(m.Method, "POST"), url, strings.NewReader(m.Body))
 		if err != nil {
 			return err
 		}

@@ -159,6 +159,7 @@ func (s Service[M]) Late(t *testing.T, messages ...M) {
 //	s.Accept("crash at COMMIT", "any harm at that step is known")
 func (s Service[M]) Accept(what, reason string) Service[M] {
 	_, file, line, _ := runtime.Caller(1)
-	s.accepted = append(slices.Clip(s.accepted), judge.Acceptance{What: what, Reason: reason, At: fmt.Sprintf("%s:%d", filepath.Base(file), line)})
+	at := fmt.Sprintf("%s:%d", filepath.Base(file), line)
+	s.accepted = append(slices.Clip(s.accepted), judge.Acceptance{What: what, Reason: reason, At: at})
 	return s
 }

@@ -31,7 +31,8 @@ func BenchmarkTest(b *testing.B) {
 			dir := b.TempDir()
 			run := func(subtests, record string) {
 				cmd := exec.Command(program, "-test.run", "^TestTenStatements$"+subtests, "-"+size)
-				cmd.Dir, cmd.Env = dir, append(os.Environ(), "DELIVERYTEST_RECORD="+record)
+				cmd.Dir = dir
+				cmd.Env = append(os.Environ(), "DELIVERYTEST_RECORD="+record)
 				if output, err := cmd.CombinedOutput(); err != nil {
 					b.Fatalf("%v\n%s", err, output)
 				}

@@ -38,7 +38,8 @@ func (s Service[M]) test(t *testing.T, q plan.Method, messages []M) {
 	database := s.Database()
 	sources := source.NewIndex(packageDir)
 	spec := s.spec(q, messages, database, sources)
-	spec.IsPartial, spec.MustPublish = selectsSubtests(t), hasRecordedMessages(file, spec.Ignores)
+	spec.IsPartial = selectsSubtests(t)
+	spec.MustPublish = hasRecordedMessages(file, spec.Ignores)
 	spec.OnPlan = func(trials int) { t.Logf("the test has %d scenarios", trials) }
 	test := engine.New(spec)
 	defer func() {
@@ -52,13 +53,15 @@ func (s Service[M]) test(t *testing.T, q plan.Method, messages []M) {
 	if err != nil {
 		t.Fatal(test.Hide(err.Error()))
 	}
-	if !judgeAll(t, test, &judge.Judge{Method: q, Accepted: s.accepted, AcksEarly: test.AcksEarly, Locate: sources.Locate}, trials) {
+	j := &judge.Judge{Method: q, Accepted: s.accepted, AcksEarly: test.AcksEarly, Locate: sources.Locate}
+	if !judgeAll(t, test, j, trials) {
 		return
 	}
 	var note string
 	t.Run("recorded", func(t *testing.T) {
 		t.Helper()
-		if note, err = compareWithFile(t, test, file); err != nil {
+		note, err = compareWithFile(t, test, file)
+		if err != nil {
 			t.Error(test.Hide(err.Error()))
 		}
 	})
@@ -94,7 +97,8 @@ func (s Service[M]) validate(q plan.Method, messages int) error {
 	case messages == 1 && (q == plan.AnyOrder || q == plan.Late):
 		return fmt.Errorf("%s needs at least two messages", q)
 	case messages > 100:
-		return fmt.Errorf("%s takes at most 100 messages, since each gets scenarios of its own. Two for each handler are mostly enough", q)
+		return fmt.Errorf("%s takes at most 100 messages, since each gets scenarios of its own. "+
+			"Two for each handler are mostly enough", q)
 	case messages > 4 && q == plan.AnyOrder:
 		return errors.New("AnyOrder tries each order, and so takes at most four messages")
 	}
@@ -104,8 +108,16 @@ func (s Service[M]) validate(q plan.Method, messages int) error {
 // spec hides the type of the messages from the engine.
 func (s Service[M]) spec(q plan.Method, messages []M, database *op.Database, sources *source.Index) *engine.Spec {
 	spec := &engine.Spec{
-		Method: q, Ignore: s.Ignore, DeadLetters: s.DeadLetters, StopAt: s.StopAt, Timeout: s.Timeout, Attempts: s.Attempts,
-		Database: &database.Backend, Password: database.Password, OnBuild: sources.AddProgram, IsWord: sources.IsWord,
+		Method:      q,
+		Ignore:      s.Ignore,
+		DeadLetters: s.DeadLetters,
+		StopAt:      s.StopAt,
+		Timeout:     s.Timeout,
+		Attempts:    s.Attempts,
+		Database:    &database.Backend,
+		Password:    database.Password,
+		OnBuild:     sources.AddProgram,
+		IsWord:      sources.IsWord,
 	}
 	for _, m := range messages {
 		spec.Messages = append(spec.Messages, state.Describe(m))
@@ -141,7 +153,8 @@ func (s Service[M]) spec(q plan.Method, messages []M, database *op.Database, sou
 // The subtests run in turn, so that the output has a fixed order.
 func judgeAll(t *testing.T, test *engine.Test, j *judge.Judge, trials []*plan.Scenario) bool {
 	t.Helper()
-	judged, isMisuse := 0, false
+	judged := 0
+	isMisuse := false
 	for _, scenario := range trials {
 		var v judge.Verdict
 		t.Run(scenario.Name(), func(t *testing.T) {
@@ -154,11 +167,13 @@ func judgeAll(t *testing.T, test *engine.Test, j *judge.Judge, trials []*plan.Sc
 			} else {
 				v = j.Decide(scenario, o, pattern(t))
 			}
-			if logNotes(t, v.Accepted...); v.Failure != "" {
+			logNotes(t, v.Accepted...)
+			if v.Failure != "" {
 				t.Error(test.Hide(v.Failure))
 			}
 		})
-		if isMisuse = v.IsMisuse; isMisuse {
+		if v.IsMisuse {
+			isMisuse = true
 			break
 		}
 	}
