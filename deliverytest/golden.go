@@ -31,27 +31,27 @@ var (
 	filesInUse sync.Map
 )
 
-// claimFile returns the name of the recorded file for a question of t, relative to its package.
-func claimFile(t *testing.T, q plan.Method) (string, error) {
-	base := notInFileName.ReplaceAllString(t.Name(), "_") + "." + string(q) + ".json"
+// claimGoldenFile returns the name of the recorded file for a question of t, relative to its package.
+func claimGoldenFile(t *testing.T, method plan.Method) (string, error) {
+	base := notInFileName.ReplaceAllString(t.Name(), "_") + "." + string(method) + ".json"
 	name := filepath.Join("testdata", "deliverytest", base)
 	if _, isTaken := filesInUse.LoadOrStore(name, true); isTaken {
 		return "", fmt.Errorf("a second call of %s would have the same golden file; "+
-			"put each into a subtest of its own", q)
+			"put each into a subtest of its own", method)
 	}
 	t.Cleanup(func() { filesInUse.Delete(name) })
 	return name, nil
 }
 
-// compareWithFile returns an error unless the file has the undisturbed result. If the environment asks for it, it writes the file.
-func compareWithFile(t *testing.T, test *engine.Test, name string) (note string, err error) {
+// compareWithGoldenFile returns an error unless the file has the undisturbed result. If the environment asks for it, it writes the file.
+func compareWithGoldenFile(t *testing.T, test *engine.Test, name string) (note string, err error) {
 	final := test.FinalState()
 	recorder := test.Recorder()
-	recorded, err := readFile(name)
+	golden, err := readGoldenFile(name)
 	if isRecording() {
-		return record(test, name, recorded)
+		return record(test, name, golden)
 	}
-	command := fmt.Sprintf("%s=1 go test -run '%s'", recordVariable, pattern(t))
+	command := fmt.Sprintf("%s=1 go test -run '%s'", recordVariable, runPattern(t))
 	if errors.Is(err, fs.ErrNotExist) {
 		return "", fmt.Errorf("the final state of the fault-free run is not recorded yet. "+
 			"Check that it has each effect that you expect:\n%sThen write %s with: %s",
@@ -59,16 +59,16 @@ func compareWithFile(t *testing.T, test *engine.Test, name string) (note string,
 	} else if err != nil {
 		return "", err
 	}
-	if len(recorder.Diff(recorded, final)) > 0 {
+	if len(recorder.Diff(golden, final)) > 0 {
 		if err := test.LearnSetup(); err != nil {
 			return "", err
 		}
 	}
-	if differences := recorder.Diff(recorded, final); len(differences) > 0 {
+	if differences := recorder.Diff(golden, final); len(differences) > 0 {
 		return "", fmt.Errorf("without any fault, the final state differs from %s: %s\n"+
 			"If this is intended, record it again: %s", name, describeChanges(differences), command)
 	}
-	isUnknown := recorded.Unknown()
+	isUnknown := golden.Unknown()
 	sources := final.Without(test.Ignores).Sources()
 	added := slices.DeleteFunc(sources, func(s string) bool { return !isUnknown(s, "") })
 	if len(added) > 0 {
@@ -115,7 +115,7 @@ func describeChanges(differences []state.Difference) string {
 	return text
 }
 
-func readFile(name string) (*state.GoldenFile, error) {
+func readGoldenFile(name string) (*state.GoldenFile, error) {
 	data, err := os.ReadFile(filepath.Join(packageDir, name))
 	if err != nil {
 		return nil, err
@@ -123,10 +123,10 @@ func readFile(name string) (*state.GoldenFile, error) {
 	return state.Decode(name, data)
 }
 
-// hasRecordedMessages reports whether the named file shows a publish. Its errors are reported later.
-func hasRecordedMessages(name string, ignored state.Filter) bool {
-	recorded, err := readFile(name)
-	return err == nil && !isRecording() && recorded.HasMessages(ignored)
+// hasGoldenMessages reports whether the named file shows a publish. Its errors are reported later.
+func hasGoldenMessages(name string, ignored state.Filter) bool {
+	golden, err := readGoldenFile(name)
+	return err == nil && !isRecording() && golden.HasMessages(ignored)
 }
 
 func isRecording() bool {

@@ -23,13 +23,13 @@ import (
 
 // This file runs one test, and makes a subtest of each trial.
 
-func (s Service[M]) test(t *testing.T, q plan.Method, messages []M) {
+func (s Service[M]) test(t *testing.T, method plan.Method, messages []M) {
 	t.Helper()
 	if testing.Short() {
 		t.Skip("deliverytest needs a database, and is skipped with -short")
 	}
-	file, err := claimFile(t, q)
-	if err := errors.Join(err, s.validate(q, len(messages))); err != nil {
+	file, err := claimGoldenFile(t, method)
+	if err := errors.Join(err, s.validate(method, len(messages))); err != nil {
 		t.Fatal(err)
 	}
 	if s.Database == nil {
@@ -37,10 +37,10 @@ func (s Service[M]) test(t *testing.T, q plan.Method, messages []M) {
 	}
 	database := s.Database()
 	sources := source.NewIndex(packageDir)
-	spec := s.spec(q, messages, database, sources)
+	spec := s.spec(method, messages, database, sources)
 	spec.IsPartial = selectsSubtests(t)
-	spec.MustPublish = hasRecordedMessages(file, spec.Ignores)
-	spec.OnPlan = func(trials int) { t.Logf("the test has %d scenarios", trials) }
+	spec.MustPublish = hasGoldenMessages(file, spec.Ignores)
+	spec.OnPlan = func(scenarios int) { t.Logf("the test has %d scenarios", scenarios) }
 	test := engine.New(spec)
 	defer func() {
 		t.Helper()
@@ -48,19 +48,19 @@ func (s Service[M]) test(t *testing.T, q plan.Method, messages []M) {
 			t.Error(err)
 		}
 	}()
-	trials, notes, err := test.Explore()
+	scenarios, notes, err := test.Explore()
 	logNotes(t, append(notes, test.Notes()...)...)
 	if err != nil {
 		t.Fatal(test.Hide(err.Error()))
 	}
-	j := &judge.Judge{Method: q, Accepted: s.accepted, AcksEarly: test.AcksEarly, Locate: sources.Locate}
-	if !judgeAll(t, test, j, trials) {
+	j := &judge.Judge{Method: method, Accepted: s.accepted, AcksEarly: test.AcksEarly, Locate: sources.Locate}
+	if !judgeAll(t, test, j, scenarios) {
 		return
 	}
 	var note string
 	t.Run("recorded", func(t *testing.T) {
 		t.Helper()
-		note, err = compareWithFile(t, test, file)
+		note, err = compareWithGoldenFile(t, test, file)
 		if err != nil {
 			t.Error(test.Hide(err.Error()))
 		}
@@ -71,7 +71,7 @@ func (s Service[M]) test(t *testing.T, q plan.Method, messages []M) {
 	}
 }
 
-func (s Service[M]) validate(q plan.Method, messages int) error {
+func (s Service[M]) validate(method plan.Method, messages int) error {
 	for _, pattern := range slices.Concat(s.Ignore, s.DeadLetters, s.StopAt) {
 		if _, err := path.Match(pattern, ""); err != nil {
 			return fmt.Errorf("the pattern %q is not valid", pattern)
@@ -93,22 +93,22 @@ func (s Service[M]) validate(q plan.Method, messages int) error {
 	case s.Timeout < 0 || s.Attempts < 0:
 		return errors.New("the Timeout and the Attempts must not be negative")
 	case messages == 0:
-		return fmt.Errorf("%s needs something to send", q)
-	case messages == 1 && (q == plan.AnyOrder || q == plan.Late):
-		return fmt.Errorf("%s needs at least two messages", q)
+		return fmt.Errorf("%s needs something to send", method)
+	case messages == 1 && (method == plan.AnyOrder || method == plan.Late):
+		return fmt.Errorf("%s needs at least two messages", method)
 	case messages > 100:
 		return fmt.Errorf("%s takes at most 100 messages, since each gets scenarios of its own. "+
-			"Two for each handler are mostly enough", q)
-	case messages > 4 && q == plan.AnyOrder:
+			"Two for each handler are mostly enough", method)
+	case messages > 4 && method == plan.AnyOrder:
 		return errors.New("AnyOrder tries each order, and so takes at most four messages")
 	}
 	return nil
 }
 
 // spec hides the type of the messages from the engine.
-func (s Service[M]) spec(q plan.Method, messages []M, database *op.Database, sources *source.Index) *engine.Spec {
+func (s Service[M]) spec(method plan.Method, messages []M, database *op.Database, sources *source.Index) *engine.Spec {
 	spec := &engine.Spec{
-		Method:      q,
+		Method:      method,
 		Ignore:      s.Ignore,
 		DeadLetters: s.DeadLetters,
 		StopAt:      s.StopAt,
@@ -151,11 +151,11 @@ func (s Service[M]) spec(q plan.Method, messages []M, database *op.Database, sou
 
 // judgeAll makes a subtest of each trial, and then tells the causes of their failures. It reports whether the test can go on.
 // The subtests run in turn, so that the output has a fixed order.
-func judgeAll(t *testing.T, test *engine.Test, j *judge.Judge, trials []*plan.Scenario) bool {
+func judgeAll(t *testing.T, test *engine.Test, j *judge.Judge, scenarios []*plan.Scenario) bool {
 	t.Helper()
 	judged := 0
 	isMisuse := false
-	for _, scenario := range trials {
+	for _, scenario := range scenarios {
 		var v judge.Verdict
 		t.Run(scenario.Name(), func(t *testing.T) {
 			t.Helper()
@@ -165,7 +165,7 @@ func judgeAll(t *testing.T, test *engine.Test, j *judge.Judge, trials []*plan.Sc
 			} else if o == nil {
 				t.Log("the service does not try again, so see its " + scenario.Shorter.Label())
 			} else {
-				v = j.Decide(scenario, o, pattern(t))
+				v = j.Decide(scenario, o, runPattern(t))
 			}
 			logNotes(t, v.Accepted...)
 			if v.Failure != "" {
@@ -181,7 +181,7 @@ func judgeAll(t *testing.T, test *engine.Test, j *judge.Judge, trials []*plan.Sc
 	for _, report := range j.Causes() {
 		t.Error(test.Hide(report))
 	}
-	if !isMisuse && judged == len(trials) {
+	if !isMisuse && judged == len(scenarios) {
 		for _, err := range j.Unneeded() {
 			t.Error(err)
 		}
@@ -205,8 +205,8 @@ func selectsSubtests(t *testing.T) bool {
 	return f != nil && strings.Count(f.Value.String(), "/") > strings.Count(t.Name(), "/")
 }
 
-// pattern returns the value of -run that selects t, for use between single quotes.
-func pattern(t *testing.T) string {
+// runPattern returns the value of -run that selects t, for use between single quotes.
+func runPattern(t *testing.T) string {
 	parts := strings.Split(t.Name(), "/")
 	for i, part := range parts {
 		parts[i] = "^" + strings.ReplaceAll(regexp.QuoteMeta(part), "'", ".") + "$"
