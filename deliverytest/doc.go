@@ -1,15 +1,18 @@
-// Package deliverytest tests whether a message can be applied twice, be lost,
-// or overwrite newer state.
+// Package deliverytest is a fault-injection library. It tests whether a service can apply a message
+// twice, lose a message, or let an old message overwrite newer state.
 //
-// It runs a handler on real PostgreSQL, MySQL or Redis, first undisturbed, and then
-// once for each fault: a duplicate, a race, a crash or an outage. Each run must
-// end as the undisturbed one did, so a test needs no assertions. The code under
-// test is a function, or a whole program on a real broker.
+// A test runs the service on a real PostgreSQL, MySQL or Redis server, behind a proxy. The first
+// run is the fault-free run. Each further run is a scenario, which injects a fault such as a
+// duplicate message, a race, a crash or an outage. Each scenario must end in the same final state
+// as the fault-free run, so a test needs no assertions.
+//
+// An in-process test calls a handler function inside the test binary. An end-to-end test runs a
+// whole program on a real broker.
 //
 // # Writing a test
 //
-// A [Service] says how to create the schema and how to build the handler. One
-// of its methods then takes the messages:
+// A [Service] says how to create the schema and how to build the handler. One of its methods then
+// takes the messages:
 //
 //	func TestCredit(t *testing.T) {
 //		deliverytest.Service[Credit]{
@@ -27,26 +30,26 @@
 //			Credit{ID: "c2", Wallet: "ann", Cents: 30})
 //	}
 //
-// The method depends on the question:
+// Choose the method by the property that you want to check:
 //
-//   - [Service.Messages]: does each message take effect exactly once?
-//   - [Service.Requests]: does a request have all of its effects or none?
-//   - [Service.AnyOrder]: does each order of the messages end alike?
-//   - [Service.Late]: does a message that was overtaken change nothing?
+//   - [Service.Messages]: each message takes effect exactly once.
+//   - [Service.Requests]: each request is atomic, so it has all of its effects or none.
+//   - [Service.AnyOrder]: every order of the messages leads to the same final state.
+//   - [Service.Late]: an old message changes nothing if it arrives after a newer message.
 //
-// Give two different messages about the same entity, with fixed IDs and times.
-// Insert the rows that they refer to in Setup, since the numbers that
-// sequences return during a run are not those of an empty database.
+// Pass two different messages about the same entity, with fixed IDs and times. Use Setup to insert
+// the rows that the messages refer to. Do not predict a generated ID: during a run, sequences
+// return other numbers than they would in an empty database.
 //
-// Give the service a fake of its publisher that calls [Process.Publish]. If it has
-// an outbox, pass one round of its relay to [Process.Relay]. If it calls another
-// service by HTTP, answer for that with [Process.Serve].
+// In an in-process test, give the service a fake publisher that calls [Process.Publish]. If the
+// service has a transactional outbox, pass one round of its relay to [Process.Relay]. If the
+// service calls an HTTP API, stub that API with [Process.Serve].
 //
 // # Testing a program
 //
-// To cover main, the consume loop and the relay, let Start call [Process.Run]. The
-// broker comes from a module below this one: kafkatest, rabbitmqtest or natstest.
-// For a consumer, the Handler is the Sender of that broker:
+// To cover main, the consume loop and the relay, write an end-to-end test, in which Start calls
+// [Process.Run]. The broker comes from one of the modules kafkatest, rabbitmqtest and natstest. If
+// the program is a consumer, Start returns the Sender of that module as the [Handler]:
 //
 //	Start: func(p *deliverytest.Process) (deliverytest.Handler[kafkatest.Message], error) {
 //		return kafkatest.Sender(p), p.Run(deliverytest.Program{
@@ -55,7 +58,7 @@
 //		})
 //	},
 //
-// For a server, it is [Process.Sender]:
+// If the program is an HTTP server, Start returns [Process.Sender]:
 //
 //	Start: func(p *deliverytest.Process) (deliverytest.Handler[deliverytest.Request], error) {
 //		return p.Sender(8080), p.Run(deliverytest.Program{
@@ -65,57 +68,72 @@
 //		})
 //	},
 //
-// The test finds the poll of a relay by itself. It waits out the program's ticker
-// and backoffs, so make them short.
+// The test recognizes the polling query of a relay by itself. It waits for the program's tickers
+// and backoffs in real time, so configure them to be short.
 //
-// The program inherits no environment, and reaches only what the test provides,
-// whatever a file such as .env says; see [Process.Run]. The test misses work that
-// it does from memory long after its acknowledgement.
+// The program inherits no environment variables. It runs under network isolation: it can connect
+// only to addresses that the test provides, whatever a file such as .env says; see [Process.Run].
+// The test misses work that the program keeps in memory and performs long after it has acknowledged
+// the message.
 //
-// # Steps and results
+// # Operations and the final state
 //
-// A step is a statement that reaches the database through [Process.URL], a
-// command to Redis, a publish or acknowledgement on one of the test's brokers, a request to a host of
-// [Process.Serve], a call of [Process.Publish], or one that the test wraps in [Process.Step].
-// Any driver works that speaks PostgreSQL's protocol without TLS.
+// Faults are injected at operations. An operation is one of these:
 //
-// The result of a run is what it has changed in all tables, what it has
-// published and requested, and each [State]. Only what differs between undisturbed runs is
-// masked: a time must keep its offset from the clock, and a generated ID the
-// rows and messages around it. Stable headers are compared, and so is the order
-// of messages with one key.
+//   - a statement that is sent to the database at [Process.URL];
+//   - a Redis command;
+//   - a publish or an acknowledgement on one of the test's brokers;
+//   - a request to an HTTP API that is stubbed with [Process.Serve];
+//   - a call of [Process.Publish];
+//   - any other call that the test wraps in [Process.Step].
 //
-// # The recorded file
+// Any driver that speaks PostgreSQL's protocol works. Connections to [Process.URL] do not use TLS.
+// A program may use TLS if network isolation redirects its connection to the test's database; see
+// [Process.Run].
 //
-// The undisturbed result must equal a file in testdata/deliverytest. Write it
-// with
+// The final state of a run consists of the changes to all tables, the published messages, the HTTP
+// requests that write, and each [State]. A value is replaced by a placeholder only if it differs
+// between fault-free runs, and is still checked: a time must keep its offset from the clock, and a
+// generated ID must appear in the same rows and messages. The comparison includes the message
+// headers that are equal in all fault-free runs, and the order of messages that have the same key.
+//
+// # The golden file
+//
+// The final state of the fault-free run must match a golden file in testdata/deliverytest. The
+// subtest "recorded" checks that. Write the file with
 //
 //	DELIVERYTEST_RECORD=1 go test
 //
-// Then check that it shows each effect that you expect, and commit it. Recorded
-// before a repair, it proves that the repair stores and sends what the old code
-// did. Tables and columns that were created since then do not count. Recording
-// again prints what it changes, and refuses to do so while CI is set.
+// Then check that the file shows each effect that you expect, and commit it. If you record the file
+// before you fix a bug, it proves that the fixed code stores and sends what the old code did.
+// Tables and columns that were created after the recording are not compared. Recording again prints
+// what changes in the file. While the environment variable CI is set, recording fails instead of
+// changing the final state in an existing file.
 //
 // # Failures
 //
-// Each disturbed run is a subtest, whose failure states the harm. For each cause
-// of those, the test then prints the steps of one run, the -run pattern that
-// repeats it, and the call of [Service.Accept] that would tolerate the cause.
-// A run that proves nothing fails too, such as one in which a message has no effect.
+// Each scenario is a subtest, and a subtest that fails says what is wrong with its result. The test
+// then groups the failures by their cause. For each cause, it prints the trace of one scenario, the
+// -run pattern that repeats that scenario, and the call of [Service.Accept] that would tolerate the
+// cause. A run that proves nothing fails too, such as a fault-free run in which a message has no
+// effect.
 //
-// These are no failures: an error that leads to a successful redelivery, a
-// message in one of [Service.DeadLetters], and a copy with an ID that a relay
-// sends after a fault. Nor is a table or column that only faults write, if its
-// name has one of the words attempt, try, retry, error, failure or refusal.
+// The test tolerates the following:
+//
+//   - an error that leads to a successful redelivery;
+//   - a message that the service puts into one of [Service.DeadLetters];
+//   - a duplicate that a relay publishes after a fault, if it has the same ID as the original;
+//   - a table or column that is written only after a fault, if its name has one of the words
+//     attempt, try, retry, error, failure or refusal.
 //
 // # The database
 //
-// If DELIVERYTEST_POSTGRES holds a URL, the tests use that server. The role
-// needs only CREATEDB: each run has a database of its own, and no other is
-// written. Otherwise they start a temporary server from the installed
-// binaries, which ends with the test program. A test without Setup that never
-// calls [Process.URL] needs neither. With -short, all are skipped.
+// If DELIVERYTEST_POSTGRES holds a URL, the tests use that PostgreSQL server. The role needs only
+// the privilege CREATEDB: each run has a database of its own, and the tests write to no other
+// database. If the variable is not set, the tests start a temporary server from the installed
+// binaries, and that server ends with the test binary. A test that has no Setup and never calls
+// [Process.URL] needs no PostgreSQL. With go test -short, all tests that use this package are
+// skipped.
 //
-// For MySQL and MariaDB, see the module mysqltest, and for Redis, redistest.
+// For MySQL and MariaDB, see the module mysqltest. For Redis, see the module redistest.
 package deliverytest

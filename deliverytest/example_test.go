@@ -10,9 +10,12 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest"
 )
 
-// The examples are the bodies of tests, which TestExamples runs.
+// t is the test that the examples in this file report to. An example function has no parameters, so
+// TestExamples sets t before it calls each example.
 var t *testing.T
 
+// TestExamples runs each example as a subtest. go test would only compile the examples, because
+// they have no "Output:" comment.
 func TestExamples(parent *testing.T) {
 	for name, example := range map[string]func(){
 		"messages": ExampleService_Messages,
@@ -24,7 +27,9 @@ func TestExamples(parent *testing.T) {
 	}
 }
 
-// Each credit must count once.
+// This example checks that each credit is added to its wallet exactly once. The handler is
+// idempotent, because one statement both records the credit's ID in an inbox table and updates the
+// wallet.
 func ExampleService_Messages() {
 	type credit struct {
 		ID, Wallet string
@@ -44,7 +49,8 @@ func ExampleService_Messages() {
 	}.Messages(t, credit{"c1", "ann", 100}, credit{"c2", "ann", 30})
 }
 
-// A new wallet must be announced, even if the process or the broker fails.
+// This example checks that an event is published for each new wallet, even if the process crashes
+// or the broker fails. The service uses a transactional outbox and a relay.
 func ExampleService_Requests() {
 	deliverytest.Service[string]{
 		Setup: migrate,
@@ -73,7 +79,8 @@ func ExampleService_Requests() {
 	}.Requests(t, "bob")
 }
 
-// An older state must not replace a newer one.
+// This example checks that an out-of-order message does not overwrite the newer state of a wallet.
+// The handler updates the row only if the message has a higher version.
 func ExampleService_Late() {
 	type change struct {
 		Wallet, State string
@@ -91,7 +98,8 @@ func ExampleService_Late() {
 	}.Late(t, change{"ann", "frozen", 1}, change{"ann", "closed", 2})
 }
 
-// A wallet that is frozen must also get onto the list in the cache.
+// This example keeps a fake cache in a State. It checks that a wallet that is frozen in the
+// database is also added to the cache's set of frozen wallets, whichever fault is injected.
 func ExampleState() {
 	type set = map[string]bool
 	deliverytest.Service[string]{
@@ -112,6 +120,7 @@ func ExampleState() {
 	}.Messages(t, "ann")
 }
 
+// migrate is the Setup of the examples. It creates their tables and one wallet with the ID "ann".
 func migrate(db *sql.DB, _ string) error {
 	_, err := db.Exec(`
 		CREATE TABLE wallets (id text PRIMARY KEY, cents int DEFAULT 0, state text DEFAULT 'open', version int DEFAULT 0);
@@ -121,6 +130,7 @@ func migrate(db *sql.DB, _ string) error {
 	return err
 }
 
+// open returns a connection pool for the database of p. The pool is closed when p has ended.
 func open(p *deliverytest.Process) (*sql.DB, error) {
 	db, err := sql.Open("postgres", p.URL())
 	if err == nil {

@@ -18,20 +18,30 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
-// This file compares the undisturbed result with the recorded one.
+// This file reads and writes golden files, and compares them with the final state of the
+// fault-free run.
 
+// recordVariable is the environment variable that makes tests write their golden files, instead of
+// comparing their final state with the files.
 const recordVariable = "DELIVERYTEST_RECORD"
 
-// packageDir is read before a test can change the directory, as some do to find their migrations.
+// packageDir is the directory of the package under test, which holds the golden files below
+// testdata. It is read at initialization, because some tests change the working directory later to
+// find their migrations.
 var packageDir, _ = os.Getwd()
 
 var (
+	// notInFileName matches each character of a test's name that is replaced by an underscore in
+	// the name of the test's golden file.
 	notInFileName = regexp.MustCompile(`[^\pL\pN/_-]`)
-	// filesInUse holds the names of the files of the running tests.
+	// filesInUse has a key for the name of each golden file that a running test has claimed. It
+	// detects two tests that would overwrite each other's file.
 	filesInUse sync.Map
 )
 
-// claimGoldenFile returns the name of the recorded file for a question of t, relative to its package.
+// claimGoldenFile returns the path of the golden file for t and the test method, relative to the
+// package's directory, such as testdata/deliverytest/TestCredit.Messages.json. It reserves the path
+// until t ends, and returns an error if the path is already reserved.
 func claimGoldenFile(t *testing.T, method plan.Method) (string, error) {
 	base := notInFileName.ReplaceAllString(t.Name(), "_") + "." + string(method) + ".json"
 	name := filepath.Join("testdata", "deliverytest", base)
@@ -43,7 +53,9 @@ func claimGoldenFile(t *testing.T, method plan.Method) (string, error) {
 	return name, nil
 }
 
-// compareWithGoldenFile returns an error unless the file has the undisturbed result. If the environment asks for it, it writes the file.
+// compareWithGoldenFile returns an error if the named golden file is missing, cannot be read, or
+// differs from the final state of the fault-free run. If DELIVERYTEST_RECORD is set, it writes the
+// file instead. note is a line for the test's log, or "".
 func compareWithGoldenFile(t *testing.T, test *engine.Test, name string) (note string, err error) {
 	final := test.FinalState()
 	recorder := test.Recorder()
@@ -59,6 +71,8 @@ func compareWithGoldenFile(t *testing.T, test *engine.Test, name string) (note s
 	} else if err != nil {
 		return "", err
 	}
+	// A difference may come from a value that Setup generates, such as a random ID. Run Setup again
+	// to find such values, so that the next comparison replaces them by placeholders.
 	if len(recorder.Diff(golden, final)) > 0 {
 		if err := test.LearnSetup(); err != nil {
 			return "", err
@@ -77,7 +91,13 @@ func compareWithGoldenFile(t *testing.T, test *engine.Test, name string) (note s
 	return note, nil
 }
 
-// record writes the file, unless earlier says the same. That is nil if there is none that can be read.
+// record writes the final state of the fault-free run to the named golden file, and returns a note
+// for the test's log. earlier is the present content of the file, or nil if the file is missing or
+// cannot be read.
+//
+// If earlier already has the same values and fields, record leaves the file alone. If the final
+// state differs from earlier, record prints the differences, or returns an error without writing if
+// the environment variable CI is set.
 func record(test *engine.Test, name string, earlier *state.GoldenFile) (note string, err error) {
 	path := filepath.Join(packageDir, name)
 	if err := errors.Join(test.LearnSetup(), os.MkdirAll(filepath.Dir(path), 0o777)); err != nil {
@@ -93,7 +113,8 @@ func record(test *engine.Test, name string, earlier *state.GoldenFile) (note str
 	case len(differences) > 0 && isCI:
 		return "", fmt.Errorf("the final state differs from %s, which is not overwritten while CI is set: %s",
 			name, describeChanges(differences))
-	case len(differences) > 0: // the log of a test that passes shows only with -v
+	case len(differences) > 0:
+		// Print to standard output, because go test shows the log of a passing test only with -v.
 		fmt.Printf("recording changes %s: %s\n", name, describeChanges(differences))
 	case earlier != nil && earlier.HasSameFields(file):
 		return "recorded " + name + ", without a change", nil
@@ -101,7 +122,9 @@ func record(test *engine.Test, name string, earlier *state.GoldenFile) (note str
 	return "recorded " + name, os.WriteFile(path, file.Encode(), 0o666)
 }
 
-// describeChanges lists the differences from a recorded file.
+// describeChanges formats the differences between a golden file and a final state, one on each
+// line. It adds a warning if a message key or an ID has changed, which can break deduplication and
+// ordering.
 func describeChanges(differences []state.Difference) string {
 	var texts []string
 	for _, d := range differences {
@@ -115,6 +138,8 @@ func describeChanges(differences []state.Difference) string {
 	return text
 }
 
+// readGoldenFile reads and decodes a golden file. name is relative to the directory of the package
+// under test.
 func readGoldenFile(name string) (*state.GoldenFile, error) {
 	data, err := os.ReadFile(filepath.Join(packageDir, name))
 	if err != nil {
@@ -123,12 +148,16 @@ func readGoldenFile(name string) (*state.GoldenFile, error) {
 	return state.Decode(name, data)
 }
 
-// hasGoldenMessages reports whether the named file shows a publish. Its errors are reported later.
+// hasGoldenMessages reports whether the named golden file holds a published message that the filter
+// ignored does not leave out. It returns false while the file is being recorded again. It also
+// returns false if the file cannot be read; compareWithGoldenFile reports that error later.
 func hasGoldenMessages(name string, ignored state.Filter) bool {
 	golden, err := readGoldenFile(name)
 	return err == nil && !isRecording() && golden.HasMessages(ignored)
 }
 
+// isRecording reports whether the user has asked to write the golden files, by setting
+// DELIVERYTEST_RECORD to a true value such as 1.
 func isRecording() bool {
 	isAsked, _ := strconv.ParseBool(os.Getenv(recordVariable))
 	return isAsked

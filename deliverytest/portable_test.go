@@ -5,7 +5,9 @@ import (
 	"testing"
 )
 
-// TestPortable checks that the code for other systems compiles. The modules of the brokers have none.
+// TestPortable checks that this package and its dependencies compile for macOS and Windows. It
+// leaves out the modules of the brokers, which have no code that is specific to an operating
+// system.
 func TestPortable(t *testing.T) {
 	for _, system := range []string{"darwin", "windows"} {
 		cmd := exec.Command("go", "build", ".")

@@ -15,50 +15,67 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/web"
 )
 
-// A Process is one instance of the service, from its start to its crash or the end of the run.
+// A Process is one instance of the service under test, from its start until it crashes or the run
+// ends. The test passes a new Process to each call of [Service.Start], which uses it to connect the
+// service to the test's database, brokers and stubs.
 type Process struct {
 	handle
-	process  *engine.Process
+	// process is the engine's side of this instance. It injects faults into the instance's
+	// operations.
+	process *engine.Process
+	// database is the kind of SQL server that the test uses, such as PostgreSQL.
 	database *op.Database
-	sources  *source.Index
-	// hosts holds the product for each host that any process of the test serves.
+	// sources finds the source line of an operation, for the trace that a failure prints.
+	sources *source.Index
+	// hosts maps the sandbox.Address of each HTTP API that is stubbed with Serve to its
+	// *op.Backend. All processes of a test share the map.
 	hosts *sync.Map
 }
 
-// handle lets Process embed a handle without exporting a field.
+// handle is an unexported name for op.Handle. Process embeds it, so that modules such as kafkatest
+// can get at the engine without an exported field or method in Process.
 type handle = op.Handle
 
-// URL returns the address of the run's database. Only this process may use it. For PostgreSQL,
-// it has the form postgres://USER:PASSWORD@127.0.0.1:PORT/NAME?sslmode=disable.
+// URL returns the address at which the service connects to the database of the current run. The
+// address belongs to p and stops working when p ends, so do not share it with another Process. For
+// PostgreSQL, it has the form postgres://USER:PASSWORD@127.0.0.1:PORT/NAME?sslmode=disable.
 func (p *Process) URL() string { return p.database.URL(p.process.Attach(&p.database.Backend)) }
 
-// Cleanup registers a function to call when the process has ended, such as one that closes its pool.
+// Cleanup registers f to be called after the process has ended. Use it to release what Start has
+// opened, such as a connection pool.
 func (p *Process) Cleanup(f func()) { p.process.Cleanup(f) }
 
-// Relay registers one round of the service's outbox relay, or of another worker
-// that handles stored rows. The function must return when it has handled one
-// batch, and not wait for the next. Its error is only shown. Call Relay once for each
-// worker. A program runs its own.
+// Relay registers a function that performs one round of the service's outbox relay, or of another
+// background worker that handles stored rows. round must return when it has handled one batch, and
+// must not wait for the next batch. An error from round appears in the trace, but does not fail the
+// test. Call Relay in Start, once for each worker. An end-to-end test does not need Relay, because
+// the program runs its own relay.
 //
-// After each message it is called until a round does nothing. Its steps get
-// faults too, and the relays of two replicas race. If rows are left after a
-// fault, stored times are moved back by an hour, so that leases and backoffs end.
+// After each message, the test calls round repeatedly until a call does nothing. The test injects
+// faults into the relay's operations too, and lets the relays of two replicas race. If rows are
+// left unhandled after a fault, the test shifts the stored timestamps back by an hour, so that
+// leases and backoffs expire.
 func (p *Process) Relay(round func(ctx context.Context) error) { p.process.Relay(round) }
 
-// Publish is a step that adds a message to the result. Call it from the fake of
-// anything that cannot be taken back: a publisher, a mailer, a payment client.
-// Return its error as the real client would.
+// Publish simulates publishing body to topic: it adds the message to the final state of the run.
+// Each call is an operation, into which the test can inject a fault. Call Publish from the fake of
+// any client whose effects cannot be undone, such as a publisher, an email sender or a payment
+// client. The fake must return the error of Publish as the real client would return its own.
 //
-// body is a string, a []byte, or a value that [encoding/json.Marshal] accepts. To have
-// the key or headers of a message compared, pass them in a struct with the payload.
+// body is a string, a []byte, or a value that [encoding/json.Marshal] accepts. To have the key or
+// the headers of a message compared, pass a struct that holds them together with the payload.
 func (p *Process) Publish(topic string, body any) error {
 	p.sources.AddCall("publish " + topic)
 	return p.process.Publish(topic, body)
 }
 
-// Step makes call a step, such as a request to a cache. It returns the error of
-// call, or an injected one, before or after calling it. The first word of name is the
-// server: an outage at "redis SETNX" also fails "redis DEL".
+// Step runs call as an operation with the given name, so that the test can inject faults into it.
+// Use Step for a call that goes through none of the test's proxies, such as a request to a fake
+// cache. Step returns the error of call or an injected error. An injected error comes either
+// instead of the call, or after the call has succeeded.
+//
+// The first word of name identifies the server. For example, an outage that begins at "redis SETNX"
+// also fails "redis DEL".
 func (p *Process) Step(name string, call func() error) error {
 	p.sources.AddCall(name)
 	o := op.Operation{Kind: op.Wrapped, Name: op.NameOf(name), Text: name}
@@ -66,18 +83,23 @@ func (p *Process) Step(name string, call func() error) error {
 	return p.process.Wrap(o, call)
 }
 
-// Serve lets handler answer the HTTP requests to another service. Call it in Start. It returns
-// a URL to give to the code under test, in the form http://127.0.0.1:PORT. A program needs none,
-// since its requests to host come here, by HTTP and HTTPS. host may end in a port other than 80 and 443.
+// Serve stubs the HTTP API at host: handler responds to the requests that the service sends there.
+// Call Serve in Start. host may end in a port other than 80 and 443.
 //
 //	p.Serve("api.mail.example", deliverytest.Reply(`{"id": "m1"}`))
 //
-// Each request is a step, which can get the status 503 or 429. Unless it only reads, its answer is a
-// second step, which can be lost, and its path, query and body are part of the result if handler accepts it.
-// One that repeats an idempotency key gets the first answer, and has no effect. Of those
-// that PUT or DELETE one URL, only the last counts.
+// Serve returns the URL of the stub, in the form http://127.0.0.1:PORT. In an in-process test, give
+// that URL to the code under test. A program can keep its real URL, because its HTTP and HTTPS
+// requests to host are redirected to the stub.
 //
-// A new process gets a new handler, so keep any data of that in a [State].
+// Each request is an operation, which the test can fail with the status 503 or 429. If the request
+// writes, as a POST does, its response is a second operation, which the test can drop. The path,
+// query and body of a write become part of the final state if handler responds with a success. A
+// request that repeats an idempotency key gets the response to the first request with that key, and
+// has no effect. Of several PUT or DELETE requests to one URL, only the last request counts.
+//
+// Each new process calls Start and so gets a new handler. If the handler has data that must survive
+// a crash of the service, keep the data in a [State].
 func (p *Process) Serve(host string, handler http.Handler) (url string) {
 	address, err := sandbox.Parse(host)
 	if err != nil || address.IsPath() || handler == nil {
@@ -92,7 +114,8 @@ func (p *Process) Serve(host string, handler http.Handler) (url string) {
 	return "http://" + addr
 }
 
-// Reply returns a handler that answers each request with the status 200 and body. If that is JSON, its Content-Type says so.
+// Reply returns an HTTP handler for [Process.Serve] that responds to every request with the status
+// 200 and the given body. If body is valid JSON, the Content-Type is application/json.
 func Reply(body string) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		if json.Valid([]byte(body)) {
@@ -102,12 +125,15 @@ func Reply(body string) http.Handler {
 	})
 }
 
-// State returns data that lives outside the database and outlasts a crash, such
-// as the fake of a cache. The first call with a name in each run calls create,
-// and all processes of that run get the same value. What read returns for it is
-// part of the result: its JSON, and the fields of each struct that exports none.
+// State returns a value that lives outside the database and survives a crash of the service, such
+// as a fake cache. In each run, the first call with a given name calls create, and all processes of
+// that run then get the same value.
 //
-// Wrap each access in [Process.Step], or a process that has crashed can still make it.
+// The test calls read on the value, and adds the result to the final state of the run. It compares
+// the JSON encoding of that result, and also the fields of any struct that has no exported fields.
+//
+// Wrap each access to the value in [Process.Step]. Otherwise the goroutines of a process that has
+// crashed can still use the value.
 func State[T, V any](p *Process, name string, create func() T, read func(T) V) T {
 	stored := p.process.State(name, func() (any, func() (any, error)) {
 		value := create()
@@ -120,52 +146,80 @@ func State[T, V any](p *Process, name string, create func() T, read func(T) V) T
 	return value
 }
 
-// A Program is a command for [Process.Run].
+// A Program describes the executable that [Process.Run] builds and starts in an end-to-end test.
 type Program struct {
-	// Path names the directory of a main package, which is built once, or with Open a binary.
-	// It is absolute, or relative to the directory of the test.
+	// Path is the directory of the program's main package, which the test builds once. If Open is
+	// set, Path may name a prebuilt binary instead. Path is absolute, or relative to the directory
+	// of the test.
 	Path string
-	// Args holds its arguments, without the name of the command.
+	// Args holds the program's command-line arguments, without the name of the command.
 	Args []string
-	// Env is its whole environment, in the form NAME=VALUE. It inherits nothing.
+	// Env is the program's whole environment, as entries of the form NAME=VALUE. The program
+	// inherits no variables from the test.
 	Env []string
-	// Dir is its working directory. The default is the root of the
-	// module that it was built from, or else the directory of the test.
+	// Dir is the program's working directory. The default is the root of the module that the
+	// program is built from or, for a prebuilt binary, the directory of the test.
 	Dir string
-	// Port is the TCP port on which it takes requests, if any. Unless that comes from [Process.FreePort],
-	// or was passed to [Process.Addr], one process runs at a time, and no race is tried.
+	// Port is the TCP port on which the program serves requests, or 0 if it serves none. Use a port
+	// that [Process.FreePort] has returned, or pass the port to [Process.Sender] or [Process.Addr].
+	// Otherwise only one instance of the program can run at a time, and the test tries no races.
 	Port int
-	// Routes leads from further addresses of the program to servers that the test has, which get no faults.
-	// A key is HOST:PORT, or HOST for each of its ports. Its value is HOST:PORT, a URL with those,
-	// or "" for a server that is down. The path of a Unix socket may only lead to itself.
+	// Routes redirects the program's connections to further servers that the test provides, such as
+	// a fake SMTP server. The test injects no faults into a server of your own.
+	//
+	// A key is the address that the program dials: HOST:PORT, or HOST for every port of that host.
+	// The value is the address to connect to instead: HOST:PORT, a URL that contains a host and a
+	// port, or "" to simulate a server that is down. A Unix socket cannot be redirected; to allow
+	// one, map its path to the same path.
 	Routes map[string]string
-	// BuildFlags holds flags for go build, such as "-tags=kafka".
+	// BuildFlags holds extra flags for the go build command that builds the program, such as
+	// "-tags=kafka".
 	BuildFlags []string
-	// Open allows what the test cannot close: a binary as Path, or C code, such as that of confluent-kafka-go.
-	// Those can reach any host. The Go code of a program that the test builds stays closed.
+	// Open allows a program that network isolation cannot cover: a prebuilt binary as Path, or a
+	// program with C code, such as the client confluent-kafka-go. The binary or the C code can then
+	// connect to any host, including real servers. If the test builds the program, the program's Go
+	// code stays isolated.
 	Open bool
 }
 
-// Run starts a program as a part of p. Call it in Start. A crash kills the
-// program, and one that exits after a fault is started again.
+// Run builds and starts a program as a part of p, which makes the test an end-to-end test. Call Run
+// in Start. To simulate a crash, the test kills the program. If the program exits after a fault,
+// the test starts it again.
 //
-// Run returns when the program has started: it accepts connections on its Port,
-// or, without one, has subscribed to a broker or polls the database. If it
-// creates its own tables, Start can then insert the rows that are missing.
+// Run returns when the program is ready. A program with a [Program.Port] is ready when it accepts
+// connections there. Any other program is ready when it has subscribed to a broker or polls the
+// database. If the program creates its own tables, Start can insert the initial rows after Run has
+// returned.
 //
-// The program reaches only the database, the brokers and the hosts of p, its Routes, and the
-// loopback addresses in its Env and Args. The usual ports of those servers, such as 5432 or 9092, lead
-// there from any host. Telemetry is refused. So is any other connection, which also fails the test.
+// The program runs under network isolation. It can connect only to:
 //
-// The Handler gives the program its work: it is the Sender of a broker, or makes a
-// request. The test then waits until each message is acknowledged, and each relay
-// has found nothing to do. Call Run again for a relay that is a command of its own.
+//   - the database, the brokers, the Redis server and the stubbed HTTP APIs of p;
+//   - the addresses in [Program.Routes];
+//   - the loopback addresses that appear in [Program.Env] or [Program.Args].
+//
+// A connection to the default port of one of the test's servers, such as 5432 or 9092, is
+// redirected to that server. For a broker or Redis, Start must first have asked for the server's
+// address or Sender. A redirected connection to the database may use TLS.
+//
+// A loopback address that appears in Env or Args is not redirected, even if it has a default port.
+// With NATS_URL=nats://localhost:4222, the program connects to that port of your machine, and not
+// to the test's broker.
+//
+// Connections to well-known telemetry services are refused without failing the test. Any other
+// connection is refused and fails the test.
+//
+// The [Handler] that Start returns gives the program its work: it is the Sender of a broker, or it
+// makes an HTTP request. The test then waits until each message is acknowledged and each relay has
+// found nothing to do. If the relay is a separate command, call Run once more to start it.
 func (p *Process) Run(program Program) error { return p.process.Run(engine.Command(program)) }
 
-// FreePort returns a TCP port for the program of p to listen on. Each call returns another.
-// Pass it to the program, and name the one on which that takes requests in [Program.Port].
+// FreePort reserves a free TCP port for the program of p to listen on. Each call returns a
+// different port. Pass the port to the program, for example in [Program.Env]. If the program serves
+// the test's requests on that port, also set [Program.Port] to it.
 func (p *Process) FreePort() int { return p.process.FreePort() }
 
-// Addr returns the address at which the test reaches a fixed port of the program, in the form
-// 127.0.0.1:PORT. Call it before [Process.Run], and name the fixed port in [Program.Port].
+// Addr returns the address, in the form 127.0.0.1:PORT, at which the test can connect to a program
+// that is configured to listen on the given port. The two ports differ, because the test gives each
+// instance of the program a free port in place of the configured port. Call Addr before
+// [Process.Run], and set [Program.Port] to the configured port.
 func (p *Process) Addr(port int) string { return p.process.Addr(port) }

@@ -10,28 +10,34 @@ import (
 	"strings"
 )
 
-// A Request is one by HTTP that the test makes to a program.
+// A Request is an HTTP request that an end-to-end test sends to the program; see [Process.Sender].
 type Request struct {
-	// Method is POST by default. Path may end in a query.
+	// Method is the HTTP method. The default is POST.
 	Method string `json:",omitempty"`
-	Path   string
-	// Headers needs no Content-Type if Body is JSON.
+	// Path is the path of the request's URL. It may end in a query, as in "/orders?item=book".
+	Path string
+	// Headers holds the HTTP headers by name. If Body is valid JSON, the Content-Type defaults to
+	// application/json.
 	Headers map[string]string `json:",omitempty"`
-	Body    string            `json:",omitempty"`
+	// Body is the body of the request. It may be empty.
+	Body string `json:",omitempty"`
 }
 
-// client makes each request once, on a connection of its own, and follows no redirect.
+// client sends the test's HTTP requests to the program. It opens a new connection for each request,
+// so that net/http never retries a request by itself, and it follows no redirects.
 var client = &http.Client{
 	Transport:     &http.Transport{DisableKeepAlives: true},
 	CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 }
 
-// Sender returns the handler for a program that serves HTTP on a port. That makes the request, and returns
-// an error unless the status is 2xx. Call Sender before [Process.Run], and name the port in [Program.Port].
+// Sender returns the [Handler] for a program that serves HTTP on the given port. The handler sends
+// each [Request] to the program, and returns an error unless the status of the response is 2xx.
+// Call Sender before [Process.Run], and set [Program.Port] to the same port:
 //
 //	return p.Sender(8080), p.Run(deliverytest.Program{Path: "./cmd/orders", Port: 8080, Env: env})
 //
-// The port is the one that the program asks for. Each process gets another in its place.
+// port is the port that the program is configured to listen on. The test gives each instance of the
+// program a free port in its place, so that several instances can run at once.
 func (p *Process) Sender(port int) Handler[Request] {
 	addr := p.Addr(port)
 	return func(ctx context.Context, m Request) error {
@@ -52,7 +58,9 @@ func (p *Process) Sender(port int) Handler[Request] {
 			return err
 		}
 		defer response.Body.Close()
-		// Once it has the status, a client knows the outcome. The program may still be at work until the body ends.
+		// The status alone tells a client whether the request has succeeded, so an error in reading
+		// the body is ignored. Read the body to its end anyway, because the program may still be
+		// working on the request until then.
 		body, _ := io.ReadAll(response.Body)
 		if response.StatusCode/100 != 2 {
 			return fmt.Errorf("%s %.200s", response.Status, strings.Join(strings.Fields(string(body)), " "))

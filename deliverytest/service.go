@@ -15,41 +15,50 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/plan"
 )
 
-// A Handler handles one message or request. It returns nil if the service would
-// acknowledge the message, or answer the request with a success. After an error
-// or a panic, a message comes again.
+// A Handler handles one message or request. It returns nil if the service would acknowledge the
+// message, or respond to the request with a success. If the Handler returns an error or panics, the
+// test delivers the message again.
 //
-// It must do what the service's consume loop does with an error: if that only
-// logs it and goes on, return nil. It must also have ended all its work when
-// it returns. In a crash, ctx is cancelled and each further step fails.
+// The Handler must treat errors as the service's consume loop does: if the loop only logs an error
+// and goes on, the Handler must return nil. The Handler must also finish all of its work before it
+// returns. When the test simulates a crash, ctx is cancelled and every further operation fails.
 //
-// If the code under test is a program, the Handler only passes the message on; see [Process.Run].
+// In an end-to-end test, the Handler only passes the message to the program; see [Process.Run].
 type Handler[M any] func(ctx context.Context, message M) error
 
-// A Database is a kind of SQL server, such as mysqltest.Database.
+// A Database selects the kind of SQL server that a test runs on. For example, set
+// [Service.Database] to mysqltest.Database for MySQL or MariaDB.
 type Database func() *op.Database
 
-// A Service says how to build the code under test, whose messages have the type M.
+// A Service describes the system under test: how to create its schema and how to start it. M is the
+// type of its messages or requests. Each of the methods Messages, Requests, AnyOrder and Late runs
+// one test of the service.
 type Service[M any] struct {
-	// Database is the server of Setup and [Process.URL]. The default is PostgreSQL.
+	// Database selects the kind of SQL server that Setup and [Process.URL] connect to. The default
+	// is PostgreSQL.
 	Database Database
 
-	// Setup creates the schema, best with the service's own migrations, and the
-	// rows that each run starts from. db is open on url, and is closed afterwards.
-	// Setup runs once, and again when the result is recorded or differs from the file.
-	// It may be nil if the service has no database, or creates all that it needs.
+	// Setup creates the schema, preferably with the service's own migrations, and inserts the rows
+	// that every run starts from. db is a connection pool for the database at url, and the test
+	// closes db afterwards.
+	//
+	// The test calls Setup once. It calls Setup again, on a new database, when it records the
+	// golden file or finds a difference from that file, to learn which values Setup generates.
+	// Setup may be nil if the service has no database, or creates all that it needs by itself.
 	Setup func(db *sql.DB, url string) error
 
-	// Start builds the service on p.URL, as main would, or runs its program with
-	// [Process.Run]. It is called for each run, for each replica in a race, and after
-	// each crash. Only a program may have a loop that polls the database; for a
-	// function, see [Process.Relay].
+	// Start starts one instance of the service and returns its handler. It either builds the
+	// service on the database at p.URL(), as main would, or runs the service's program with
+	// [Process.Run]. The test calls Start for each run, for each replica in a race, and after each
+	// crash. In an in-process test, Start must not start a loop that polls the database; use
+	// [Process.Relay] instead.
 	//
-	// Runs go in parallel, unless Start keeps its connection or publisher in a
+	// The runs of a test execute in parallel, unless Start keeps its connection or publisher in a
 	// package-level variable. Tests of such a service must not call t.Parallel.
 	Start func(p *Process) (Handler[M], error)
 
-	// Ignore lists what is left out of each result, as patterns of [path.Match]:
+	// Ignore lists the data that the test leaves out when it compares final states. Each entry is a
+	// pattern in the syntax of [path.Match]:
 	//
 	//	audit_log                 a table
 	//	orders.version            a column
@@ -61,102 +70,127 @@ type Service[M any] struct {
 	//	call:POST pay.example/*   some HTTP requests
 	Ignore []string
 
-	// DeadLetters lists where the service keeps the messages that it gives up:
-	// a table, or "publish:" and a topic. Such a message is delivered again
-	// after the fault, as an operator would, and must then be handled.
+	// DeadLetters lists where the service keeps the messages that it gives up on. Each entry is the
+	// name of a table, or "publish:" followed by a topic. If a message ends up there, the test
+	// delivers it again after the fault has ended, as an operator would. The service must then
+	// handle the message.
 	DeadLetters []string
 
-	// StopAt limits the test of a program to one flow. It lists the topics at which
-	// that ends, each as "publish:" and a pattern, such as "publish:tasks.*".
-	// A publish to one has all its faults and is part of the result, but the
-	// program's own consumers never get it, and no run waits for them. So the
-	// test says nothing about those consumers. The messages of a Sender still arrive.
+	// StopAt lists topics whose messages the test withholds from the program's own consumers. Use
+	// it to test one flow at a time in a program that consumes what it publishes. Each entry is
+	// "publish:" followed by a pattern of topics, such as "publish:tasks.*".
 	//
-	// Each pattern must match a publish of the undisturbed run to Kafka, NATS or RabbitMQ.
+	// A publish to such a topic still gets all its faults and is part of the final state. But the
+	// program's consumers never get the message and no run waits for them, so the test says nothing
+	// about those consumers. Messages that the test sends with a Sender still arrive.
+	//
+	// Each pattern must match a message that the program publishes to Kafka, NATS or RabbitMQ in
+	// the fault-free run.
 	StopAt []string
 
-	// Timeout limits each call of Setup or of a function under test, by default to 30 seconds.
-	// For a program it limits the time without progress, by default to 20 seconds,
-	// and a wrong result is final after a quarter of it.
+	// Timeout limits how long the test waits for the service. It limits each call of Setup and, in
+	// an in-process test, each call of the code under test. The default is 30 seconds.
+	//
+	// In an end-to-end test, Timeout limits how long the program may make no progress, and the
+	// default is 20 seconds. If the program's state is wrong, the test reports that after a quarter
+	// of Timeout without progress.
 	Timeout time.Duration
 
-	// Attempts is the number of times that a step fails in an outage. The default
-	// is 12 for a function, and 6 for a program, whose backoff the test must wait out.
+	// Attempts is the number of times that an operation fails in a simulated outage, before its
+	// server works again. The default is 12 in an in-process test. It is 6 in an end-to-end test,
+	// which must wait for the program's backoff after each attempt.
 	Attempts int
 
+	// accepted holds the known failures that calls of Accept have told the test to tolerate.
 	accepted []judge.Acceptance
 }
 
-// Messages checks that each message takes effect exactly once:
+// Messages checks that each of the messages takes effect exactly once, even if:
 //
-//   - if it comes again, right away or after the later ones;
-//   - if two replicas get it, or get it and the next one, with one of them paused at each step;
-//   - if the process crashes before each step, or before its acknowledgement;
-//   - if each step fails once, or its server is down for several attempts;
-//   - if a deadlock rolls back a transaction in MySQL;
-//   - if a commit, publish or call takes effect, but returns an error;
-//   - if an HTTP request gets the status 429, or its answer is lost;
-//   - if a broker loses a publish that is unconfirmed or transient, or that none of the service's queues takes;
-//   - if a stalled replica deletes a lock in Redis that has no owner;
-//   - if the relays of two replicas run at once;
-//   - if a publish fails while several rows wait for the relay;
-//   - for a program, if the next message comes while a step hangs;
-//   - if it starts with a backlog, in which a step fails, a message is unreadable, or SIGTERM comes;
-//   - if its broker restarts, or its group rebalances.
+//   - the message is delivered again, immediately or after the later messages;
+//   - two replicas get the same message, or two consecutive messages, while one replica is paused
+//     at each operation in turn;
+//   - the process crashes before any operation, or before its acknowledgement;
+//   - any operation fails once, or its server is down for several attempts;
+//   - a deadlock rolls back a transaction in MySQL;
+//   - a commit, publish or call takes effect, but returns an error (an ambiguous failure);
+//   - an HTTP request gets the status 429, or its response is lost;
+//   - a broker loses a message that is unconfirmed or transient, or that none of the service's
+//     queues takes;
+//   - a stalled replica deletes a Redis lock that does not record its owner;
+//   - the relays of two replicas run at once;
+//   - a publish fails while several rows wait for the relay.
 //
-// Of the steps that a loop repeats, only the first two and the last get faults.
-// The handler and the relay of a program each get one outage of each server.
+// An end-to-end test also checks what happens if:
 //
-// Each message must change the result. A second publish for one message is a
-// failure, unless the test accepts "copies of TOPIC".
+//   - the next message arrives while an operation hangs;
+//   - the program starts with a backlog of messages, and then an operation fails, a message is
+//     malformed, or the program gets SIGTERM;
+//   - the broker restarts, or the consumer group rebalances.
+//
+// If a loop repeats an operation, the test injects faults only into the first two repetitions and
+// the last. In an end-to-end test, the handler and the relay each get one outage of each server.
+//
+// Each message must change the final state. If the service publishes a duplicate for one message,
+// the test fails unless "copies of TOPIC" is passed to [Service.Accept].
 func (s Service[M]) Messages(t *testing.T, messages ...M) {
 	t.Helper()
 	s.test(t, plan.Messages, messages)
 }
 
-// Requests checks that a request which succeeds has all of its effects, and
-// that any other has all or none. That includes its outbox row and its
-// publishes. The faults are those of [Service.Messages], but nothing comes again.
+// Requests checks that each request is atomic. A request that succeeds must have all of its
+// effects, and any other request must have all of its effects or none. The effects include the
+// request's outbox row and the messages that it publishes. The test injects the faults that
+// [Service.Messages] lists, but never sends a request a second time.
 func (s Service[M]) Requests(t *testing.T, requests ...M) {
 	t.Helper()
 	s.test(t, plan.Requests, requests)
 }
 
-// AnyOrder checks that two to four messages end alike in each order, and if
-// two of them race. Give them in the order in which they happened. A message
-// that fails comes again after the others.
+// AnyOrder checks that two to four messages lead to the same final state in every order of
+// delivery, and also if two of the messages race. Pass the messages in the order in which their
+// events happened. If the handler fails for a message, the test delivers that message again after
+// the other messages.
 func (s Service[M]) AnyOrder(t *testing.T, messages ...M) {
 	t.Helper()
 	s.test(t, plan.AnyOrder, messages)
 }
 
-// Late checks that a message changes and publishes nothing if a later one has
-// overtaken it, and that the later one wins if they race. Give at least two, in
-// the order in which they happened. A late message may add a row to a table
-// that is named like an inbox, and stops its duplicate.
+// Late checks that an out-of-order message changes and publishes nothing if a newer message was
+// handled before it, and that the newer message wins if the two race. Pass at least two messages,
+// in the order in which their events happened.
+//
+// One change is tolerated: the out-of-order message may add a row to a deduplication table, if the
+// table is named like an inbox and the service uses it to skip duplicates.
 func (s Service[M]) Late(t *testing.T, messages ...M) {
 	t.Helper()
 	s.test(t, plan.Late, messages)
 }
 
-// Accept returns a copy of s that tolerates one known cause of failures, for the
-// given reason. The test prints what to pass: some harms, after the checks that show them.
+// Accept returns a copy of s that tolerates one known cause of failures. what names the cause, and
+// reason says why it is acceptable. A failing test prints the value to pass as what: the names of
+// some faults, a colon, and the wrong results that these faults produce.
 //
 //	s.Accept("fault: missing publish:orders.placed", "a nightly job sends what is missing")
 //	s.Accept("redelivery: stats.views too high", "the count may be a little high")
-//	s.Accept("crash, duplicate race: copies of mail", "a second mail is rare")
+//	s.Accept("crash, duplicate race: copies of mail", "a second email is rare")
 //
-// The word "fault" stands for "crash", "failure", "outage", "deadlock", "rate limit" and "lost answer",
-// and "redelivery" also for duplicates, their races and "overtaking". Everything else is still
-// checked. The test fails if no run needs the acceptance.
+// The name "fault" stands for the faults "crash", "failure", "outage", "deadlock", "rate limit" and
+// "lost answer" (a lost HTTP response). The name "redelivery" stands for all of these faults, and
+// also for duplicates, races between duplicates, and "overtaking" (the next message arrives while
+// an operation hangs). "copies of TOPIC" means duplicate messages on that topic.
 //
-// These names are wider:
+// The test still reports every other wrong result. It also fails if no scenario needs the call of
+// Accept.
+//
+// These forms of what tolerate more, because they name only a wrong result or only a kind of
+// scenario:
 //
 //	s.Accept("copies of orders.placed", "each consumer has an inbox")
 //	s.Accept("early acknowledgement", "the program may lose these messages")
 //	s.Accept("race", "the partition key keeps these messages apart")
 //	s.Accept("ignored errors", "the loop only logs them, and these messages are hints")
-//	s.Accept("crash at COMMIT", "any harm at that step is known")
+//	s.Accept("crash at COMMIT", "any wrong result of that crash is known")
 func (s Service[M]) Accept(what, reason string) Service[M] {
 	_, file, line, _ := runtime.Caller(1)
 	at := fmt.Sprintf("%s:%d", filepath.Base(file), line)

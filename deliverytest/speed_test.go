@@ -13,6 +13,8 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest"
 )
 
+// These flags set the size of the database and of the messages in TestTenStatements. BenchmarkTest
+// varies one flag at a time.
 var (
 	tables = flag.Int("tables", 10, "the number of tables in TestTenStatements")
 	rows   = flag.Int("rows", 100, "the number of rows in each of them")
@@ -20,7 +22,9 @@ var (
 	sent   = flag.Int("messages", 2, "the number of its messages")
 )
 
-// BenchmarkTest times whole test programs, with the start of their server.
+// BenchmarkTest measures how long TestTenStatements takes with different numbers of tables, rows,
+// JSON items and messages. It runs the test binary as a child process, so the time includes the
+// start of the temporary PostgreSQL server.
 func BenchmarkTest(b *testing.B) {
 	program, err := os.Executable()
 	if err != nil {
@@ -46,7 +50,8 @@ func BenchmarkTest(b *testing.B) {
 	}
 }
 
-// TestTenStatements sends messages to a handler that makes ten statements for each.
+// TestTenStatements tests an idempotent handler that executes ten SQL statements for each message:
+// BEGIN, an insert into an inbox, seven updates and COMMIT. It is the workload of BenchmarkTest.
 func TestTenStatements(t *testing.T) {
 	var ids, list []string
 	for i := range *sent {

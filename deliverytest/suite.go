@@ -21,8 +21,11 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
-// This file runs one test, and makes a subtest of each trial.
+// This file runs one test of a Service, and reports each scenario as a subtest.
 
+// test implements Messages, Requests, AnyOrder and Late; method says which of them was called. It
+// makes the fault-free run, reports each scenario as a subtest of t, and compares the final state
+// of the fault-free run with the golden file in the subtest "recorded".
 func (s Service[M]) test(t *testing.T, method plan.Method, messages []M) {
 	t.Helper()
 	if testing.Short() {
@@ -65,12 +68,16 @@ func (s Service[M]) test(t *testing.T, method plan.Method, messages []M) {
 			t.Error(test.Hide(err.Error()))
 		}
 	})
-	logNotes(t, note) // here, so that it also shows if only other subtests fail
+	// Log the note about the golden file in the parent test. Without -v, go test would hide the log
+	// of the subtest "recorded" if that subtest passes while other subtests fail.
+	logNotes(t, note)
 	if err := test.Finish(); err != nil {
 		t.Error(test.Hide(err.Error()))
 	}
 }
 
+// validate returns an error if a field of s or a call of Accept is invalid, or if the test method
+// cannot take the given number of messages.
 func (s Service[M]) validate(method plan.Method, messages int) error {
 	for _, pattern := range slices.Concat(s.Ignore, s.DeadLetters, s.StopAt) {
 		if _, err := path.Match(pattern, ""); err != nil {
@@ -105,7 +112,8 @@ func (s Service[M]) validate(method plan.Method, messages int) error {
 	return nil
 }
 
-// spec hides the type of the messages from the engine.
+// spec converts s and its messages to an engine.Spec. The engine is not generic, so the Spec refers
+// to each message by its index in messages.
 func (s Service[M]) spec(method plan.Method, messages []M, database *op.Database, sources *source.Index) *engine.Spec {
 	spec := &engine.Spec{
 		Method:      method,
@@ -135,7 +143,8 @@ func (s Service[M]) spec(method plan.Method, messages []M, database *op.Database
 	}
 	spec.Setup = func(p *engine.Process) error {
 		client, addr := p.Attach(&database.Backend)
-		if client == nil { // the run has ended with the reason
+		if client == nil {
+			// Attach has failed, and has already ended the run with its error.
 			return nil
 		}
 		url := database.URL(client, addr)
@@ -149,8 +158,10 @@ func (s Service[M]) spec(method plan.Method, messages []M, database *op.Database
 	return spec
 }
 
-// judgeAll makes a subtest of each trial, and then tells the causes of their failures. It reports whether the test can go on.
-// The subtests run in turn, so that the output has a fixed order.
+// judgeAll reports each scenario as a subtest of t, and then prints a report for each cause of the
+// failures. The subtests run one after another, so that the output has a fixed order. judgeAll
+// stops early and returns false if a scenario shows that the test itself is set up wrongly, because
+// the remaining scenarios would fail in the same way.
 func judgeAll(t *testing.T, test *engine.Test, j *judge.Judge, scenarios []*plan.Scenario) bool {
 	t.Helper()
 	judged := 0
@@ -189,7 +200,7 @@ func judgeAll(t *testing.T, test *engine.Test, j *judge.Judge, scenarios []*plan
 	return !isMisuse
 }
 
-// logNotes logs those that are not empty.
+// logNotes writes each note that is not empty to the log of t.
 func logNotes(t *testing.T, notes ...string) {
 	t.Helper()
 	for _, note := range notes {
@@ -199,13 +210,15 @@ func logNotes(t *testing.T, notes ...string) {
 	}
 }
 
-// selectsSubtests reports whether the flag -run has a pattern for the subtests of t.
+// selectsSubtests reports whether the -run flag of go test has a pattern for the subtests of t, as
+// in -run TestCredit/recorded. In that case, only some of the scenarios may be needed.
 func selectsSubtests(t *testing.T) bool {
 	f := flag.Lookup("test.run")
 	return f != nil && strings.Count(f.Value.String(), "/") > strings.Count(t.Name(), "/")
 }
 
-// runPattern returns the value of -run that selects t, for use between single quotes.
+// runPattern returns the value for the -run flag of go test that selects t. It replaces each single
+// quote by a dot, so that the value can stand between single quotes in a shell command.
 func runPattern(t *testing.T) string {
 	parts := strings.Split(t.Name(), "/")
 	for i, part := range parts {
