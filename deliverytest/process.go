@@ -201,7 +201,7 @@ type Program struct {
 // redirected to that server. For a broker or Redis, Start must first have asked for the server's
 // address or Sender. A redirected connection to the database may use TLS.
 //
-// A loopback address that appears in Env or Args is not redirected, even if it has a default port.
+// That rule does not apply to a loopback address that appears in Env or Args, even on a default port.
 // With NATS_URL=nats://localhost:4222, the program connects to that port of your machine, and not
 // to the test's broker.
 //
