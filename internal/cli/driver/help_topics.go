@@ -36,9 +36,10 @@ func printTestHelp(w io.Writer, args []string) error {
 
 func testUsage(w io.Writer) {
 	fmt.Fprint(w, `The library deliverytest runs a function or a whole program on PostgreSQL, MySQL
-or Redis, and Kafka, RabbitMQ or NATS: first undisturbed, and then once for each
-fault, such as a crash, a duplicate, a race, an outage, a late answer, a backlog
-or a shutdown. Each run must end as the first one did.
+or Redis, and Kafka, RabbitMQ or NATS. After a fault-free run, it runs one
+scenario for each fault, such as a crash, a duplicate, a race, an outage, an
+ambiguous failure, a backlog or a shutdown. Each scenario must end in the same
+final state as the fault-free run.
 
 Each of these prints a complete test to adapt:
 `)
@@ -52,43 +53,48 @@ Install it from your copy of deliverylint's repository, such as file:///a/clone:
   lib=github.com/deliverylint/deliverylint/deliverytest
   go get $lib@main $lib/kafkatest@main    # and each other module that you need
 That raises your go line to 1.22, with NATS to 1.24 or with Kafka to 1.25, and
-may upgrade your client. So put the tests of a program into a module of their
-own, and add its directory to paths.exclude in the settings. Their paths then
-start with ../. The test of a function belongs in the service's module.
+may upgrade your client. So put end-to-end tests, which run a program, into a
+module of their own, and add its directory to paths.exclude in the settings.
+Their paths then start with ../. An in-process test, which calls a function,
+belongs in the service's module.
 
 PostgreSQL must be installed, or named by a URL in DELIVERYTEST_POSTGRES. With
 Database: mysqltest.Database, that is MySQL or MariaDB, and DELIVERYTEST_MYSQL.
-Redis must be installed. Kafka and NATS run inside the test. For RabbitMQ, set
-DELIVERYTEST_RABBITMQ to the URL of a virtual host for tests. Give the service
-only the test's addresses:
+Redis must be installed only if the test uses redistest. Kafka and NATS run
+inside the test. For RabbitMQ, set DELIVERYTEST_RABBITMQ to the URL of a virtual
+host for tests. Give the service only the test's addresses:
   p.URL()                        postgres://USER:PASSWORD@127.0.0.1:PORT/NAME?...
                                  or USER:PASSWORD@tcp(127.0.0.1:PORT)/NAME?...
   redistest.Addr(p)              127.0.0.1:PORT
   kafkatest.Addr(p, topics...)   127.0.0.1:PORT
   rabbitmqtest.URL(p)            amqp://guest:guest@127.0.0.1:PORT/
   natstest.URL(p)                nats://127.0.0.1:PORT
-  p.Serve(host, handler)         http://127.0.0.1:PORT, for calls to that host
-A program inherits no environment, and reaches only these, whatever its .env
-says. Their usual ports and hosts lead there too. Any other connection fails the
-test, which prints the line to add. C code or a binary needs Program.Open.
+  p.Serve(host, handler)         http://127.0.0.1:PORT, a stub of that HTTP API
+A program inherits no environment, and can connect only to these servers,
+whatever its .env says. Their default ports and the stubbed hosts are redirected
+to them. But a loopback address in Env or Args, such as localhost:4222, connects
+to that port of your machine. Any other connection fails the test, which prints
+the line to add. C code or a binary needs Program.Open.
 As Setup, deliverytest.Migrate(folder, inserts...) applies a folder of SQL files.
 A broker's Sender(p) sends the messages, or p.Sender(port) the HTTP requests.
 If the program also consumes what it publishes, list that topic in StopAt.
-Calls to a host of Serve are compared too, and get 503, 429 and lost answers.
+Calls to a stubbed API are compared too, and get 503, 429 and lost responses.
 
 Then:
   1. Before the repair, run DELIVERYTEST_RECORD=1 go test -run NAME. That writes
-     the undisturbed result to testdata/deliverytest. Read it, and commit it.
-  2. See the test fail for the fault of the finding. Each cause prints its
-     steps, and the command that repeats one of its runs.
+     the final state of the fault-free run to a golden file in
+     testdata/deliverytest. Read the file, and commit it.
+  2. See the test fail for the fault of the finding. Each cause prints the
+     trace of one scenario, and the command that repeats that scenario.
   3. Repair the code, and see the test pass without recording. New tables and
      columns do not count. Record again only for a difference that you intend,
      such as rows in an outbox that the old code had already.
 
 A cause also prints the call of Accept that tolerates it, for a reason that you
 give. List what does not matter, such as a time of last use, in Ignore. A pass
-covers only the messages that you send, with one fault in each run. It compares
-all that undisturbed runs agree on, also headers and the order of a key's events.
+covers only the messages that you send, with one fault in each scenario. The
+test compares all that fault-free runs agree on, including headers and the order
+of events with the same key.
 For the rest, run: go doc -all github.com/deliverylint/deliverylint/deliverytest
 `)
 }
