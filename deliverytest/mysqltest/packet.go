@@ -5,6 +5,8 @@ import (
 	"encoding/binary"
 	"errors"
 	"io"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/testdb"
 )
 
 // This file reads and writes the packets of the protocol.
@@ -59,15 +61,17 @@ type packet struct {
 
 var errMalformed = errors.New("a packet is malformed")
 
+// readPacket reads one payload, which may span several packets on the wire.
 func readPacket(from io.Reader) (p packet, err error) {
 	for {
 		var head [4]byte
 		if _, err := io.ReadFull(from, head[:]); err != nil {
 			return p, err
 		}
-		size, at := int(binary.LittleEndian.Uint32(head[:])&maxPiece), len(p.payload)
-		p.payload, p.next = append(p.payload, make([]byte, size)...), head[3]+1
-		if _, err := io.ReadFull(from, p.payload[at:]); err != nil || size < maxPiece {
+		size := int(binary.LittleEndian.Uint32(head[:]) & maxPiece)
+		p.next = head[3] + 1
+		p.payload, err = testdb.AppendRead(p.payload, from, size)
+		if err != nil || size < maxPiece {
 			return p, err
 		}
 	}

@@ -48,7 +48,7 @@ func (s *session) logIn(from *bufio.Reader) error {
 	exchange := scram.NewClient(sha256.New, user.Username(), password)
 	for {
 		head, err := from.Peek(9)
-		if err != nil || head[0] != 'R' || binary.BigEndian.Uint32(head[5:]) == authenticated {
+		if err != nil || head[0] != 'R' || firstInteger(head) == authenticated {
 			return nil
 		}
 		m, err := readMessage(from)
@@ -56,7 +56,7 @@ func (s *session) logIn(from *bufio.Reader) error {
 			return nil // the next read fails too
 		}
 		var answer string
-		switch request := binary.BigEndian.Uint32(m[5:]); request {
+		switch request := firstInteger(m); request {
 		case plainPassword:
 			answer = password + "\x00"
 		case md5Password:

@@ -150,15 +150,17 @@ func (s *session) readStartup(from *bufio.Reader) (startup []byte, isOwn bool, e
 	}
 }
 
-// parameter returns a value from a list of names and values, each of which ends with a zero.
-func parameter(list []byte, name string) string {
+// parameter returns the value of the named parameter in a startup message's list of zero-terminated
+// names and values. As the server does, it stops at an empty name, and takes the last value of a
+// repeated name.
+func parameter(list []byte, name string) (value string) {
 	fields := strings.Split(string(list), "\x00")
-	for i := 0; i+1 < len(fields); i += 2 {
+	for i := 0; i+1 < len(fields) && fields[i] != ""; i += 2 {
 		if fields[i] == name {
-			return fields[i+1]
+			value = fields[i+1]
 		}
 	}
-	return ""
+	return value
 }
 
 func (s *session) carryRequests(from *bufio.Reader) {
@@ -337,7 +339,7 @@ func (s *session) carryAnswers(from *bufio.Reader) string {
 		s.mu.Unlock()
 		switch m[0] {
 		case 'K': // BackendKeyData
-			pid := int32(binary.BigEndian.Uint32(m[5:]))
+			pid := int32(firstInteger(m))
 			s.proxy.mu.Lock()
 			s.proxy.pids[pid] = true
 			s.proxy.mu.Unlock()
@@ -345,7 +347,8 @@ func (s *session) carryAnswers(from *bufio.Reader) string {
 		case 'D': // DataRow
 			answer.Digest = crc32.Update(answer.Digest, crc32.IEEETable, m)
 		case 'C': // CommandComplete, such as "INSERT 0 2"
-			rows, _ := strconv.Atoi(string(m[5+bytes.LastIndexByte(m[5:], ' ')+1 : len(m)-1]))
+			tag := strings.TrimSuffix(string(m[5:]), "\x00")
+			rows, _ := strconv.Atoi(tag[strings.LastIndexByte(tag, ' ')+1:])
 			answer.Rows += rows
 		case 'E': // ErrorResponse
 			answer.HasFailed = true
@@ -357,8 +360,9 @@ func (s *session) carryAnswers(from *bufio.Reader) string {
 				answer.Remark = "PostgreSQL answers: " + text
 			}
 		case 'Z': // ReadyForQuery
-			s.isInTx.Store(m[5] != 'I')
-			isReady, answer.IsInTx = true, m[5] != 'I' && !isHidden
+			isInTx := string(m[5:]) != "I"
+			s.isInTx.Store(isInTx)
+			isReady, answer.IsInTx = true, isInTx && !isHidden
 			if s.answered(answer) != op.Pass {
 				op.Reset(s.socket)
 			}
@@ -398,11 +402,17 @@ func readMessage(from *bufio.Reader) ([]byte, error) {
 	if size < 4 || size > 1<<30 {
 		return nil, errors.New("invalid size of a message")
 	}
-	m := make([]byte, 1+size)
-	_, err = io.ReadFull(from, m)
-	return m, err
+	return testdb.AppendRead(nil, from, 1+int(size))
 }
 
 func message(kind byte, body string) []byte {
 	return append(binary.BigEndian.AppendUint32([]byte{kind}, uint32(4+len(body))), body...)
+}
+
+// firstInteger returns the 32-bit integer with which the body of the message m starts, or 0 if the body is too short.
+func firstInteger(m []byte) uint32 {
+	if len(m) < 9 {
+		return 0
+	}
+	return binary.BigEndian.Uint32(m[5:])
 }

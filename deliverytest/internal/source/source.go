@@ -145,17 +145,21 @@ func (x *Index) read(root string) {
 			return filepath.SkipDir
 		case strings.HasSuffix(name, ".go"):
 			code, _ := os.ReadFile(name)
-			file := token.NewFileSet().AddFile(name, -1, len(code))
-			var s scanner.Scanner
-			s.Init(file, code, nil, 0)
-			for at, kind, literal := s.Scan(); kind != token.EOF; at, kind, literal = s.Scan() {
-				if kind != token.STRING {
-					continue
-				}
-				text, _ := strconv.Unquote(literal)
-				x.addStatement(text, name, file.Line(at))
-			}
+			x.addFile(name, code)
 		}
 		return nil
 	})
+}
+
+// addFile records the positions of the SQL statements among the string literals of a Go file.
+func (x *Index) addFile(name string, code []byte) {
+	file := token.NewFileSet().AddFile(name, -1, len(code))
+	var s scanner.Scanner
+	s.Init(file, code, nil, 0)
+	for at, kind, literal := s.Scan(); kind != token.EOF; at, kind, literal = s.Scan() {
+		if kind == token.STRING {
+			text, _ := strconv.Unquote(literal) // an invalid literal gives ""
+			x.addStatement(text, name, file.Line(at))
+		}
+	}
 }
