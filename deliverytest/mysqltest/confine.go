@@ -160,7 +160,7 @@ func (d *database) confineDatabase(p, rest part) error {
 
 // confineNames removes the name of d from before those of its objects, and refuses that of another database.
 func (d *database) confineNames(p part) error {
-	isRead := slices.Contains(quietVerbs, p.verb()) && !p.writesItself()
+	isRead := slices.Contains(readVerbs, p.verb()) && !p.writesItself()
 	for _, i := range p.qualifiers(d.name) {
 		switch name := p[i].Name(); {
 		case d.isOwn(name):

@@ -52,7 +52,7 @@ func TestUnchanged(t *testing.T) {
 	}
 }
 
-func TestRefused(t *testing.T) {
+func TestRejected(t *testing.T) {
 	for sql, want := range map[string]string{
 		"DROP DATABASE shop":                      "DROP DATABASE is not allowed",
 		"ALTER DATABASE shop COLLATE utf8mb4_bin": "ALTER DATABASE shop is not allowed",

@@ -87,7 +87,7 @@ func (d *database) IsBypassed() (bool, error) {
 
 // kill ends a session in d, and waits for a while until it is gone.
 func (d *database) kill(id sessionID) {
-	for began := time.Now(); time.Since(began) < patience; time.Sleep(5 * time.Millisecond) {
+	for began := time.Now(); time.Since(began) < cleanupTimeout; time.Sleep(5 * time.Millisecond) {
 		if ids, _ := d.connected(); !slices.Contains(ids, id) {
 			return
 		}

@@ -106,7 +106,7 @@ func FuzzResponse(f *testing.F) {
 		for _, c := range []command{comQuery, comPrepare} {
 			s := &session{
 				proxy:  &proxy{database: &database{server: new(server)}},
-				client: sink{}, server: sink{}, requests: noRequests, answers: bufio.NewReader(strings.NewReader(stream)),
+				client: sink{}, server: sink{}, requests: noRequests, responses: bufio.NewReader(strings.NewReader(stream)),
 			}
 			a, _ := s.ask(c.with("SELECT 1"))
 			from := strings.NewReader(stream)

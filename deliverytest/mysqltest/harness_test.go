@@ -22,9 +22,9 @@ func onEachServer(t *testing.T, test func(*testing.T, *op.Database)) {
 		t.Skip("it needs a server")
 	}
 	run := func(t *testing.T) {
-		product := Database()
-		t.Cleanup(func() { check(t, product.Close()) })
-		test(t, product)
+		backend := Database()
+		t.Cleanup(func() { check(t, backend.Close()) })
+		test(t, backend)
 	}
 	if os.Getenv(variable) != "" {
 		run(t)
@@ -53,9 +53,9 @@ func check(t *testing.T, err error) {
 }
 
 // newDatabase returns one in which schema has run.
-func newDatabase(t *testing.T, product *op.Database, schema string) *database {
+func newDatabase(t *testing.T, backend *op.Database, schema string) *database {
 	t.Helper()
-	opened, err := product.Open()
+	opened, err := backend.Open()
 	check(t, err)
 	t.Cleanup(func() { check(t, opened.Close()) })
 	use(t, opened.(*database), schema)
@@ -79,10 +79,10 @@ type process struct {
 
 	mu sync.Mutex
 	// decide, if set, gives the verdicts on statements.
-	decide   func(op.Operation) (op.Verdict, op.After)
-	steps    []op.Operation
-	answers  []op.Response
-	refusals []string
+	decide     func(op.Operation) (op.Verdict, op.After)
+	operations []op.Operation
+	responses  []op.Response
+	refusals   []string
 }
 
 func attach(t *testing.T, d *database) (p *process) {
@@ -133,11 +133,11 @@ func (p *process) once(verdict op.Verdict, after op.After) {
 func (p *process) last() (o op.Operation, response op.Response) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if len(p.answers) > 0 {
-		response = p.answers[len(p.answers)-1]
+	if len(p.responses) > 0 {
+		response = p.responses[len(p.responses)-1]
 	}
-	if len(p.steps) > 0 {
-		o = p.steps[len(p.steps)-1]
+	if len(p.operations) > 0 {
+		o = p.operations[len(p.operations)-1]
 	}
 	return o, response
 }
@@ -149,13 +149,13 @@ func (p *process) Before(o op.Operation) (op.Verdict, op.After) {
 	if !o.IsStatement() {
 		return verdict, after
 	}
-	if p.steps = append(p.steps, o); p.decide != nil {
+	if p.operations = append(p.operations, o); p.decide != nil {
 		verdict, after = p.decide(o)
 		p.decide = nil
 	}
 	return verdict, func(response op.Response) op.Verdict {
 		p.mu.Lock()
-		p.answers = append(p.answers, response)
+		p.responses = append(p.responses, response)
 		p.mu.Unlock()
 		return after(response)
 	}

@@ -21,11 +21,11 @@ type sessionID uint32
 
 const (
 	// usualAnswer is the time in which most requests end. It is not worth asking about a younger one.
-	usualAnswer = 2 * time.Millisecond
+	usualResponseTime = 2 * time.Millisecond
 	// slowAnswer is the same for a census, which takes longer.
-	slowAnswer = 30 * time.Millisecond
+	slowResponseTime = 30 * time.Millisecond
 	// wakingUp is the time that a thread gets to notice that it has its lock.
-	wakingUp = 5 * time.Millisecond
+	wakeUpTime = 5 * time.Millisecond
 )
 
 // waitingStates are those in which another session of the same database holds the lock.
@@ -36,7 +36,7 @@ var waitingStates = []string{
 
 func (s *session) IsBlocked() (bool, error) {
 	sent := s.sent.Load()
-	if sent == nil || time.Since(*sent) < usualAnswer {
+	if sent == nil || time.Since(*sent) < usualResponseTime {
 		return false, nil
 	}
 	isBlocked, err := s.proxy.server.waitsForLock(s.id, time.Since(*sent))
@@ -54,9 +54,9 @@ func (s *server) waitsForLock(id sessionID, age time.Duration) (bool, error) {
 	}
 	switch isWaiting, err := s.isInWaitingState(id); {
 	case isWaiting:
-		time.Sleep(wakingUp)
+		time.Sleep(wakeUpTime)
 		return s.isInWaitingState(id)
-	case err == nil && inInnoDB == unlisted && s.flavor == mySQL && age >= slowAnswer:
+	case err == nil && inInnoDB == unlisted && s.flavor == mySQL && age >= slowResponseTime:
 		return s.census.showsWait(s.admin, id)
 	default:
 		return false, err

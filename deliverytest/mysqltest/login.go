@@ -25,16 +25,16 @@ import (
 type capabilities uint32
 
 const (
-	canName        capabilities = 1 << 3 // it names a database as it connects
-	canProtocol41  capabilities = 1 << 9
-	canTLS         capabilities = 1 << 11
-	canLongAnswers capabilities = 1 << 21 // to a request for a password
+	canName         capabilities = 1 << 3 // it names a database as it connects
+	canProtocol41   capabilities = 1 << 9
+	canTLS          capabilities = 1 << 11
+	canLongAuthData capabilities = 1 << 21 // to a request for a password
 
 	// ofSession are those that change what a session does: found rows, long flags, local files,
 	// ignored spaces, transactions, several statements, and several results of a text or a prepared statement.
-	ofSession capabilities = 1<<1 | 1<<2 | 1<<7 | 1<<8 | 1<<13 | 1<<16 | 1<<17 | 1<<18
+	sessionCapabilities capabilities = 1<<1 | 1<<2 | 1<<7 | 1<<8 | 1<<13 | 1<<16 | 1<<17 | 1<<18
 	// ofLogin are those for logging in. Without the first, MariaDB would have further ones.
-	ofLogin = 1<<0 | canName | canProtocol41 | 1<<15 | 1<<19 | canLongAnswers
+	loginCapabilities = 1<<0 | canName | canProtocol41 | 1<<15 | 1<<19 | canLongAuthData
 )
 
 // A greeting is the first packet of a server.
@@ -63,7 +63,7 @@ func readGreeting(from io.Reader) (g greeting, err error) {
 	g.head = p.payload[:len(p.payload)-len(f.rest)]
 	low := f.integer(2)
 	g.middle = f.take(3)
-	g.capabilities = capabilities(low|f.integer(2)<<16)&(ofSession|ofLogin) | 1
+	g.capabilities = capabilities(low|f.integer(2)<<16)&(sessionCapabilities|loginCapabilities) | 1
 	g.challengeSize = byte(f.integer(1))
 	if f.take(10); f.isShort || len(f.rest) < 13 {
 		return g, errMalformed
@@ -192,7 +192,7 @@ func (l *loan) Write(b []byte) (int, error) {
 	if h := l.hello; h != nil {
 		b, l.hello = slices.Clone(b), nil
 		own := capabilities(binary.LittleEndian.Uint32(b[flagsAt:]))
-		binary.LittleEndian.PutUint32(b[flagsAt:], uint32(own&ofLogin|h.capabilities&ofSession))
+		binary.LittleEndian.PutUint32(b[flagsAt:], uint32(own&loginCapabilities|h.capabilities&sessionCapabilities))
 		b[collationAt] = h.collation
 	}
 	return l.Conn.Write(b)

@@ -35,7 +35,7 @@ func (x *proxy) Serve(ctx context.Context, client net.Conn) {
 		return
 	}
 	defer conn.Close()
-	s := &session{proxy: x, client: client, socket: client, server: conn, answers: bufio.NewReader(conn), prepared: map[statementID]*request{}}
+	s := &session{proxy: x, client: client, socket: client, server: conn, responses: bufio.NewReader(conn), prepared: map[statementID]*request{}}
 	if err := s.begin(); err != nil {
 		return
 	}
@@ -54,13 +54,13 @@ func (s *session) begin() error {
 	}
 	s.id = g.id
 	x.server.proxied.Store(g.id, true)
-	h, unwelcome := s.greet(g)
+	h, greetErr := s.greet(g)
 	s.server.SetDeadline(time.Now().Add(x.server.config.Timeout))
 	// A server blocks a host that too often connects without logging in.
 	err = s.logIn(g, h)
-	if unwelcome != nil {
+	if greetErr != nil {
 		writePackets(s.server, 0, comQuit.with(""))
-		return unwelcome
+		return greetErr
 	}
 	if err == nil {
 		_, err = s.ask(comPing.with("")) // for the status
@@ -72,5 +72,5 @@ func (s *session) begin() error {
 		x.addAlias(h.database)
 	}
 	s.server.SetDeadline(time.Time{})
-	return s.reply(&answer{payloads: [][]byte{okPacket(s.status)}})
+	return s.reply(&response{payloads: [][]byte{okPacket(s.status)}})
 }

@@ -19,11 +19,11 @@ import (
 )
 
 func TestProxy(t *testing.T) {
-	onEachServer(t, func(t *testing.T, product *op.Database) {
+	onEachServer(t, func(t *testing.T, backend *op.Database) {
 		for _, options := range []string{"", "&interpolateParams=true"} {
-			check(t, optest.TestProxy(&product.Backend, optest.Probe{
+			check(t, optest.TestProxy(&backend.Backend, optest.Probe{
 				Write: func(c op.Client, addr string) error {
-					db, err := product.Connect(product.URL(c, addr) + options)
+					db, err := backend.Connect(backend.URL(c, addr) + options)
 					if err != nil {
 						return err
 					}
@@ -47,21 +47,21 @@ func TestProxy(t *testing.T) {
 
 const twoRows = "CREATE TABLE t (id int PRIMARY KEY, n int); INSERT INTO t VALUES (1, 0), (2, 0);"
 
-func TestAnswers(t *testing.T) {
-	onEachServer(t, func(t *testing.T, product *op.Database) {
-		p := attach(t, newDatabase(t, product, twoRows+"CREATE PROCEDURE twice(least int) BEGIN SELECT id FROM t; SELECT id FROM t WHERE id > least; END"))
+func TestResponses(t *testing.T) {
+	onEachServer(t, func(t *testing.T, backend *op.Database) {
+		p := attach(t, newDatabase(t, backend, twoRows+"CREATE PROCEDURE twice(least int) BEGIN SELECT id FROM t; SELECT id FROM t WHERE id > least; END"))
 		mysql.RegisterReaderHandler("rows", func() io.Reader { return strings.NewReader("8\t0\n9\t0\n") })
 		conn := p.session()
 		for _, c := range []struct {
-			sql                              string
-			args                             []any
-			rows                             int
-			commitsItself, isInTx, hasFailed bool
+			sql                            string
+			args                           []any
+			rows                           int
+			autocommits, isInTx, hasFailed bool
 		}{
 			{sql: "SELECT * FROM t", rows: 2},
 			{sql: "SELECT * FROM t WHERE id > ?", args: []any{1}, rows: 1},
-			{sql: "SELECT NULL, '' FROM t; UPDATE t SET n = 1", rows: 4, commitsItself: true},
-			{sql: "CALL twice(?)", args: []any{1}, rows: 3, commitsItself: true},
+			{sql: "SELECT NULL, '' FROM t; UPDATE t SET n = 1", rows: 4, autocommits: true},
+			{sql: "CALL twice(?)", args: []any{1}, rows: 3, autocommits: true},
 			{sql: "SELECT (SELECT id FROM t WHERE id <= o.id) FROM t o", rows: 1, hasFailed: true},
 			{sql: "BEGIN", isInTx: true},
 			{sql: "INSERT INTO t VALUES (?, 0)", args: []any{1}, isInTx: true, hasFailed: true},
@@ -75,7 +75,7 @@ func TestAnswers(t *testing.T) {
 		} {
 			err := run(conn, c.sql, c.args...)
 			o, response := p.last()
-			if response.Rows != c.rows || o.Autocommits != c.commitsItself || response.IsInTx != c.isInTx || response.HasFailed != c.hasFailed ||
+			if response.Rows != c.rows || o.Autocommits != c.autocommits || response.IsInTx != c.isInTx || response.HasFailed != c.hasFailed ||
 				(err != nil) != c.hasFailed || strings.Contains(response.Remark, " answers: ") != c.hasFailed {
 				t.Errorf("%s commits itself: %t, and has the answer %+v: %v", c.sql, o.Autocommits, response, err)
 			}
@@ -99,8 +99,8 @@ func TestAnswers(t *testing.T) {
 }
 
 func TestSettingsOfClient(t *testing.T) {
-	onEachServer(t, func(t *testing.T, product *op.Database) {
-		p := attach(t, newDatabase(t, product, twoRows))
+	onEachServer(t, func(t *testing.T, backend *op.Database) {
+		p := attach(t, newDatabase(t, backend, twoRows))
 		db, err := sql.Open("mysql", p.url()+"&clientFoundRows=true&collation=utf8mb4_bin&allowNativePasswords=false&tls=preferred")
 		check(t, err)
 		defer db.Close()
@@ -119,9 +119,9 @@ func TestSettingsOfClient(t *testing.T) {
 }
 
 func TestFailureInTransaction(t *testing.T) {
-	onEachServer(t, func(t *testing.T, product *op.Database) {
+	onEachServer(t, func(t *testing.T, backend *op.Database) {
 		for failing, want := range map[string]int{"INSERT INTO t VALUES (2)": 1, "COMMIT": 0} {
-			d := newDatabase(t, product, "CREATE TABLE t (n int)")
+			d := newDatabase(t, backend, "CREATE TABLE t (n int)")
 			p := attach(t, d)
 			conn := p.session("BEGIN", "INSERT INTO t VALUES (1)")
 			p.once(op.Fail, op.Unchanged)
@@ -136,9 +136,9 @@ func TestFailureInTransaction(t *testing.T) {
 }
 
 func TestHold(t *testing.T) {
-	onEachServer(t, func(t *testing.T, product *op.Database) {
+	onEachServer(t, func(t *testing.T, backend *op.Database) {
 		for verdict, want := range map[op.Verdict]struct{ rows, id int }{op.Pass: {1, 1}, op.Fail: {1, 0}, op.Cut: {0, 0}} {
-			d := newDatabase(t, product, "CREATE TABLE t (id int AUTO_INCREMENT PRIMARY KEY)")
+			d := newDatabase(t, backend, "CREATE TABLE t (id int AUTO_INCREMENT PRIMARY KEY)")
 			p, meanwhile := attach(t, d), make(chan int, 1)
 			p.once(op.Hold, func(op.Response) op.Verdict {
 				rows, _ := d.Rows()
@@ -158,8 +158,8 @@ func TestHold(t *testing.T) {
 }
 
 func TestDown(t *testing.T) {
-	onEachServer(t, func(t *testing.T, product *op.Database) {
-		p := attach(t, newDatabase(t, product, twoRows))
+	onEachServer(t, func(t *testing.T, backend *op.Database) {
+		p := attach(t, newDatabase(t, backend, twoRows))
 		leader, other := p.session("DO GET_LOCK('leader', 0)"), p.session()
 		p.once(op.Down, op.Unchanged)
 		if _, err := p.db.Exec("DELETE FROM t"); !errors.Is(err, mysql.ErrInvalidConn) {
@@ -205,8 +205,8 @@ func awaitBlocked(t *testing.T, s op.Session) {
 }
 
 func TestIsBlocked(t *testing.T) {
-	onEachServer(t, func(t *testing.T, product *op.Database) {
-		p := attach(t, newDatabase(t, product, twoRows))
+	onEachServer(t, func(t *testing.T, backend *op.Database) {
+		p := attach(t, newDatabase(t, backend, twoRows))
 		for _, c := range []struct{ takes, waits, releases string }{
 			{"BEGIN; UPDATE t SET n = n + 1", "UPDATE t SET n = SLEEP(0.1) WHERE id = 1", "COMMIT"},
 			{"BEGIN; SELECT * FROM t WHERE id = 5 FOR UPDATE", "INSERT INTO t VALUES (6, 0)", "COMMIT"},
@@ -233,16 +233,16 @@ func TestIsBlocked(t *testing.T) {
 }
 
 func TestDeadlock(t *testing.T) {
-	onEachServer(t, func(t *testing.T, product *op.Database) {
-		p := attach(t, newDatabase(t, product, twoRows))
+	onEachServer(t, func(t *testing.T, backend *op.Database) {
+		p := attach(t, newDatabase(t, backend, twoRows))
 		a, b := p.session("BEGIN", "UPDATE t SET n = 1 WHERE id = 1"), p.session("BEGIN", "UPDATE t SET n = 1 WHERE id = 2")
 		s, ended := p.start(a, "UPDATE t SET n = 2 WHERE id = 2")
 		awaitBlocked(t, s)
 		if err := errors.Join(run(b, "UPDATE t SET n = 2 WHERE id = 1"), <-ended); !hasCode(err, errDeadlock) {
 			t.Fatal(err)
 		}
-		if slices.ContainsFunc(p.answers, func(response op.Response) bool { return response.HasFailed == response.IsInTx }) {
-			t.Errorf("not just the loser has left its transaction: %+v", p.answers)
+		if slices.ContainsFunc(p.responses, func(response op.Response) bool { return response.HasFailed == response.IsInTx }) {
+			t.Errorf("not just the loser has left its transaction: %+v", p.responses)
 		}
 		status, err := p.link.Client.(*proxy).server.innoDBStatus()
 		if check(t, err); activityIn(status, s.(*session).id) == waiting {
@@ -252,8 +252,8 @@ func TestDeadlock(t *testing.T) {
 }
 
 func TestLocksOfRuns(t *testing.T) {
-	onEachServer(t, func(t *testing.T, product *op.Database) {
-		first, second := attach(t, newDatabase(t, product, twoRows)), attach(t, newDatabase(t, product, twoRows))
+	onEachServer(t, func(t *testing.T, backend *op.Database) {
+		first, second := attach(t, newDatabase(t, backend, twoRows)), attach(t, newDatabase(t, backend, twoRows))
 		take := func(p *process) (isMine bool) {
 			check(t, p.session().QueryRowContext(context.Background(), "SELECT GET_LOCK(?, 0)", "leader").Scan(&isMine))
 			return isMine
@@ -268,8 +268,8 @@ func TestLocksOfRuns(t *testing.T) {
 }
 
 func TestStandIn(t *testing.T) {
-	onEachServer(t, func(t *testing.T, product *op.Database) {
-		d := newDatabase(t, product, twoRows)
+	onEachServer(t, func(t *testing.T, backend *op.Database) {
+		d := newDatabase(t, backend, twoRows)
 		p := attach(t, d)
 		count := func(dsn string) (n int, err error) {
 			db, err := sql.Open("mysql", dsn)
@@ -295,8 +295,8 @@ func TestStandIn(t *testing.T) {
 }
 
 func TestIsBypassed(t *testing.T) {
-	onEachServer(t, func(t *testing.T, product *op.Database) {
-		d := newDatabase(t, product, twoRows)
+	onEachServer(t, func(t *testing.T, backend *op.Database) {
+		d := newDatabase(t, backend, twoRows)
 		attach(t, d).session()
 		config := d.server.config.Clone()
 		config.DBName = d.name

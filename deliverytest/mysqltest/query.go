@@ -31,8 +31,8 @@ const (
 )
 
 func hasCode(err error, codes ...errorCode) bool {
-	var refusal *mysql.MySQLError
-	return errors.As(err, &refusal) && slices.Contains(codes, errorCode(refusal.Number))
+	var mysqlErr *mysql.MySQLError
+	return errors.As(err, &mysqlErr) && slices.Contains(codes, errorCode(mysqlErr.Number))
 }
 
 // A querier is a pool, a connection or a transaction.

@@ -11,22 +11,22 @@ import (
 // No session has the capability that leaves out the packets EOF, so each list of columns or rows ends with one.
 
 // An answer is what the server has sent for a request.
-type answer struct {
+type response struct {
 	op.Response
 	payloads [][]byte
 }
 
-func failure(text string) *answer {
-	return &answer{op.Response{HasFailed: true}, [][]byte{errorPacket(errUnknown, "HY000", text)}}
+func failure(text string) *response {
+	return &response{op.Response{HasFailed: true}, [][]byte{errorPacket(errUnknown, "HY000", text)}}
 }
 
-func deadlock() *answer {
-	return &answer{op.Response{HasFailed: true}, [][]byte{errorPacket(errDeadlock, "40001", "Deadlock found when trying to get lock; try restarting transaction")}}
+func deadlock() *response {
+	return &response{op.Response{HasFailed: true}, [][]byte{errorPacket(errDeadlock, "40001", "Deadlock found when trying to get lock; try restarting transaction")}}
 }
 
 // ask returns the answer to a request. After an error, the session is of no use.
-func (s *session) ask(request []byte) (*answer, error) {
-	now, a := time.Now(), new(answer)
+func (s *session) ask(request []byte) (*response, error) {
+	now, a := time.Now(), new(response)
 	s.sent.Store(&now)
 	defer s.sent.Store(nil)
 	_, err := writePackets(s.server, 0, request)
@@ -46,8 +46,8 @@ func (s *session) ask(request []byte) (*answer, error) {
 }
 
 // receive adds the next packet to a.
-func (s *session) receive(a *answer) (packet, error) {
-	p, err := readPacket(s.answers)
+func (s *session) receive(a *response) (packet, error) {
+	p, err := readPacket(s.responses)
 	if err != nil {
 		return p, err
 	} else if len(p.payload) == 0 {
@@ -61,7 +61,7 @@ func (s *session) receive(a *answer) (packet, error) {
 
 func isEOF(payload []byte) bool { return payload[0] == eofHeader && len(payload) < 9 }
 
-func (s *session) readResults(a *answer) error {
+func (s *session) readResults(a *response) error {
 	for {
 		p, err := s.receive(a)
 		if err != nil || a.HasFailed {
@@ -92,7 +92,7 @@ func (s *session) readResults(a *answer) error {
 }
 
 // readList passes each column or row to use.
-func (s *session) readList(a *answer, use func([]byte)) error {
+func (s *session) readList(a *response, use func([]byte)) error {
 	for {
 		p, err := s.receive(a)
 		if err != nil || a.HasFailed {
@@ -107,7 +107,7 @@ func (s *session) readList(a *answer, use func([]byte)) error {
 	}
 }
 
-func (s *session) readPrepared(a *answer) error {
+func (s *session) readPrepared(a *response) error {
 	p, err := s.receive(a)
 	if err != nil || a.HasFailed {
 		return err
@@ -123,7 +123,7 @@ func (s *session) readPrepared(a *answer) error {
 }
 
 // carryFile passes on the request of the server for a file, as LOAD DATA LOCAL makes it, and then that file.
-func (s *session) carryFile(a *answer, next byte) (err error) {
+func (s *session) carryFile(a *response, next byte) (err error) {
 	if err := s.reply(a); err != nil {
 		return err
 	}

@@ -24,7 +24,7 @@ import (
 // has sent its request by then, so it reports an invalid connection, and database/sql does not try another.
 
 // patience limits the wait for a server that is still busy for a client which has gone.
-const patience = 10 * time.Second
+const cleanupTimeout = 10 * time.Second
 
 // A session is the connection of one client. Other goroutines use only its first fields.
 type session struct {
@@ -39,7 +39,7 @@ type session struct {
 
 	client, server net.Conn
 	requests       <-chan packet
-	answers        *bufio.Reader
+	responses      *bufio.Reader
 	// next is the sequence number of the next packet for the client.
 	next     byte
 	status   status
@@ -55,8 +55,8 @@ type statementID uint32
 
 // A request is SQL that has been confined to the database.
 type request struct {
-	step  op.Operation
-	parts []part
+	operation op.Operation
+	parts     []part
 	// names holds those that it may write to, and sql is what the server gets.
 	names []string
 	sql   string
@@ -65,7 +65,7 @@ type request struct {
 func (s *session) serve(ctx context.Context) {
 	requests, ended := make(chan packet), make(chan struct{})
 	defer close(ended)
-	limit := func() { s.server.SetDeadline(time.Now().Add(patience)) }
+	limit := func() { s.server.SetDeadline(time.Now().Add(cleanupTimeout)) }
 	defer context.AfterFunc(ctx, limit)()
 	go func() {
 		defer close(requests)
@@ -95,7 +95,7 @@ func (s *session) serve(ctx context.Context) {
 // end returns when the server has rolled back and released all locks, which it does only after it has closed a connection.
 func (s *session) end() {
 	s.socket.Close()
-	s.server.SetDeadline(time.Now().Add(patience))
+	s.server.SetDeadline(time.Now().Add(cleanupTimeout))
 	if a, err := s.ask(comResetConnection.with("")); err != nil || a.HasFailed {
 		s.proxy.kill(s.id)
 	} else {
@@ -114,7 +114,7 @@ func (s *session) nextPayload() ([]byte, error) {
 	return p.payload, nil
 }
 
-func (s *session) reply(a *answer) (err error) {
+func (s *session) reply(a *response) (err error) {
 	s.next, err = writePackets(s.client, s.next, a.payloads...)
 	return err
 }
@@ -164,7 +164,7 @@ func (s *session) parse(sql string) (*request, error) {
 	if err := s.proxy.confine(text); err != nil {
 		return nil, err
 	}
-	r := &request{step: text.describe(), parts: text.parts()}
+	r := &request{operation: text.describe(), parts: text.parts()}
 	if slices.ContainsFunc(r.parts, part.mayTouchRows) {
 		r.names = text.names()
 	}
@@ -189,9 +189,9 @@ func (s *session) housekeeping() op.After {
 }
 
 // stepFor returns the step that r is now.
-func (s *session) stepFor(r *request) op.Operation {
-	described, isAlone := r.step, !s.status.has(inTransaction)
-	if !isAlone && !s.status.has(autocommit) && r.step.Kind == op.Housekeeping && slices.ContainsFunc(r.parts, part.enablesAutocommit) {
+func (s *session) operationFor(r *request) op.Operation {
+	described, isAlone := r.operation, !s.status.has(inTransaction)
+	if !isAlone && !s.status.has(autocommit) && r.operation.Kind == op.Housekeeping && slices.ContainsFunc(r.parts, part.enablesAutocommit) {
 		described = scan("COMMIT", sqlscan.BackslashEscapes).describe()
 	}
 	if described.Session = s; described.Kind == op.Housekeeping {
@@ -214,7 +214,7 @@ func (s *session) stepFor(r *request) op.Operation {
 
 // execute passes on the payload that executes r, or does what the gate wants in its place.
 func (s *session) execute(r *request, payload []byte) error {
-	described := s.stepFor(r)
+	described := s.operationFor(r)
 	verdict, after := testdb.Ask(s.proxy.gate, described)
 	switch verdict {
 	case op.Pass:
@@ -247,7 +247,7 @@ func (s *session) execute(r *request, payload []byte) error {
 }
 
 // run lets the server execute r, and keeps track of what that may change.
-func (s *session) run(r *request, payload []byte) (*answer, error) {
+func (s *session) run(r *request, payload []byte) (*response, error) {
 	s.proxy.touch(r.names...)
 	for _, p := range r.parts {
 		if p.holdsState() {
@@ -264,7 +264,7 @@ func (s *session) run(r *request, payload []byte) (*answer, error) {
 }
 
 // fail completes a, the answer to a request that the server does not get.
-func (s *session) fail(payload []byte, a *answer, rollsBack bool) (_ *answer, err error) {
+func (s *session) fail(payload []byte, a *response, rollsBack bool) (_ *response, err error) {
 	if command(payload[0]) == comExecute { // the server may have got long values for it
 		_, err = s.ask(comResetStatement.with(string(payload[1:5])))
 	}
@@ -301,7 +301,7 @@ func (s *session) hold(r *request, payload []byte, after op.After) error {
 }
 
 // finish tells the gate of an answer, and then the client. err is set if the server has not sent all of it.
-func (s *session) finish(after op.After, a *answer, err error) error {
+func (s *session) finish(after op.After, a *response, err error) error {
 	if err != nil {
 		s.server.Close() // the rest may still come
 		after(op.Response{HasFailed: true, Remark: a.Remark})

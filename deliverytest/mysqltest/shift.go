@@ -44,7 +44,7 @@ func (d *database) ShiftTimes(by time.Duration, fixed []time.Time) error {
 				shifts = append(shifts, integerShift(c, timeshift.Ranges(by, fixed, now)))
 			}
 		}
-		if err := d.ageTable(l, t, shifts); err != nil {
+		if err := d.shiftTable(l, t, shifts); err != nil {
 			return fmt.Errorf("moving the times in %s back: %w", t.name, err)
 		}
 	}
@@ -101,7 +101,7 @@ func anyApplies(shifts []shift) string {
 }
 
 // ageTable drops the triggers for updates meanwhile, since none can be disabled. It then locks the table, so that no update misses them.
-func (d *database) ageTable(l *layout, t table, shifts []shift) error {
+func (d *database) shiftTable(l *layout, t table, shifts []shift) error {
 	if len(shifts) == 0 {
 		return nil
 	}

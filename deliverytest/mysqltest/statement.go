@@ -92,7 +92,7 @@ func setsFromData(p part) bool {
 var (
 	writeVerbs = []string{"INSERT", "UPDATE", "DELETE", "REPLACE", "LOAD"}
 	// quietVerbs start the statements that neither write nor end a transaction, unless they call a routine.
-	quietVerbs   = []string{"SELECT", "WITH", "VALUES", "TABLE", "DO", "SET", "SHOW", "USE"}
+	readVerbs    = []string{"SELECT", "WITH", "VALUES", "TABLE", "DO", "SET", "SHOW", "USE"}
 	controlVerbs = []string{"BEGIN", "START", "COMMIT", "ROLLBACK", "SAVEPOINT", "RELEASE", "LOCK", "UNLOCK"}
 )
 
@@ -112,7 +112,7 @@ func (p part) writesItself() bool {
 // mayChangeSchema reports whether p is of no kind that is known to leave the schema alone.
 func (p part) mayChangeSchema() bool {
 	verb := p.verb()
-	return !slices.Contains(writeVerbs, verb) && !slices.Contains(quietVerbs, verb) && !slices.Contains(controlVerbs, verb)
+	return !slices.Contains(writeVerbs, verb) && !slices.Contains(readVerbs, verb) && !slices.Contains(controlVerbs, verb)
 }
 
 // mayTouchRows reports whether p may write to a table that it names. Creating one again, as a program does at each start, does not.
@@ -153,9 +153,9 @@ func effectOf(parts []part, routines func() []routine) (e effect) {
 			e = max(e, plainWrite)
 		case verb == "CALL" && calls(p, func(r routine) bool { return r.mayCommit }):
 			e = atomicWrite
-		case verb == "CALL", slices.Contains(quietVerbs, verb) && p.has("(") && calls(p, func(r routine) bool { return r.kind == "FUNCTION" }):
+		case verb == "CALL", slices.Contains(readVerbs, verb) && p.has("(") && calls(p, func(r routine) bool { return r.kind == "FUNCTION" }):
 			e = max(e, plainWrite)
-		case !slices.Contains(quietVerbs, verb), verb == "SET" && p.has("autocommit", "@@autocommit", "TRANSACTION"):
+		case !slices.Contains(readVerbs, verb), verb == "SET" && p.has("autocommit", "@@autocommit", "TRANSACTION"):
 			return noWrite
 		}
 	}

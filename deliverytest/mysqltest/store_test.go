@@ -16,7 +16,7 @@ import (
 )
 
 func TestRows(t *testing.T) {
-	onEachServer(t, func(t *testing.T, product *op.Database) {
+	onEachServer(t, func(t *testing.T, backend *op.Database) {
 		cases := []struct{ dataType, value, want string }{
 			{"bigint unsigned", "18446744073709551615", "18446744073709551615"},
 			{"int(5) zerofill", "0", "0"},
@@ -41,7 +41,7 @@ func TestRows(t *testing.T) {
 		for i, c := range cases {
 			script += fmt.Sprintf("CREATE TABLE t%d (V %s) CHARSET utf8mb4; INSERT INTO t%[1]d VALUES (%[3]s);", i, c.dataType, c.value)
 		}
-		d := newDatabase(t, product, script)
+		d := newDatabase(t, backend, script)
 		rows := rowsOf(t, d)
 		for i, c := range cases {
 			if c.dataType == "json" && d.server.flavor == mariaDB { // it is a text there, which the result reads alike
@@ -84,16 +84,16 @@ func copyOf(t *testing.T, template *database) *database {
 }
 
 func TestCopy(t *testing.T) {
-	onEachServer(t, func(t *testing.T, product *op.Database) {
-		template := newDatabase(t, product, shop)
+	onEachServer(t, func(t *testing.T, backend *op.Database) {
+		template := newDatabase(t, backend, shop)
 		seed := rowsOf(t, template)
 		check(t, template.Freeze())
-		for varies, want := range map[bool]string{false: "order 1001 of 3001 1 order 1001", true: "order 1501 of 3501 1 order 1501"} {
+		for isOffset, want := range map[bool]string{false: "order 1001 of 3001 1 order 1001", true: "order 1501 of 3501 1 order 1501"} {
 			c := copyOf(t, template)
 			if got := rowsOf(t, c); !reflect.DeepEqual(got, seed) {
 				t.Errorf("a copy has %v, want %v", got, seed)
 			}
-			if varies {
+			if isOffset {
 				check(t, c.OffsetSequences())
 			}
 			use(t, c, `DELETE FROM log; DELETE FROM users; INSERT INTO users (name) VALUES ('bob'); INSERT INTO shop.orders (user) VALUES (LAST_INSERT_ID());
@@ -111,8 +111,8 @@ func TestCopy(t *testing.T) {
 }
 
 func TestRefill(t *testing.T) {
-	onEachServer(t, func(t *testing.T, product *op.Database) {
-		template := newDatabase(t, product, shop)
+	onEachServer(t, func(t *testing.T, backend *op.Database) {
+		template := newDatabase(t, backend, shop)
 		check(t, template.Freeze())
 		state := func(d *database) []any {
 			l, err := d.readLayout()
@@ -149,8 +149,8 @@ func TestRefill(t *testing.T) {
 }
 
 func TestOwnSecond(t *testing.T) {
-	onEachServer(t, func(t *testing.T, product *op.Database) {
-		d := newDatabase(t, product, "CREATE TABLE t (at datetime); DO SLEEP(1.5); INSERT INTO t VALUES (now())")
+	onEachServer(t, func(t *testing.T, backend *op.Database) {
+		d := newDatabase(t, backend, "CREATE TABLE t (at datetime); DO SLEEP(1.5); INSERT INTO t VALUES (now())")
 		check(t, d.Freeze())
 		use(t, d, "INSERT INTO t VALUES (now())")
 		if rows := rowsOf(t, d)["t"]; rows[0] == rows[1] {
@@ -159,8 +159,8 @@ func TestOwnSecond(t *testing.T) {
 	})
 }
 
-func TestAge(t *testing.T) {
-	onEachServer(t, func(t *testing.T, product *op.Database) {
+func TestShiftTimes(t *testing.T) {
+	onEachServer(t, func(t *testing.T, backend *op.Database) {
 		now := time.Now().UTC().Truncate(time.Second)
 		then, old, fixed := now.Add(-time.Hour), now.Add(-48*time.Hour), now.Add(time.Minute+1234567*time.Nanosecond)
 		literal := func(t time.Time) string { return t.Format("'2006-01-02 15:04:05.999999'") }
@@ -170,7 +170,7 @@ func TestAge(t *testing.T) {
 		}
 		const columns = ` (id bigint PRIMARY KEY, seconds int, millis bigint unsigned, amount int, due datetime, at timestamp(6) NULL, old datetime, given datetime(3),
 			later datetime, changed timestamp NULL ON UPDATE CURRENT_TIMESTAMP, bound datetime, CHECK (later > due));`
-		d := newDatabase(t, product, "SET time_zone = '+00:00'; CREATE TABLE log (n int); CREATE TABLE t"+columns+"CREATE TABLE want"+columns+`
+		d := newDatabase(t, backend, "SET time_zone = '+00:00'; CREATE TABLE log (n int); CREATE TABLE t"+columns+"CREATE TABLE want"+columns+`
 			ALTER TABLE t ADD CHECK (bound >= `+literal(now)+`);
 			CREATE TRIGGER logs AFTER UPDATE ON t FOR EACH ROW INSERT INTO log VALUES (1);
 			INSERT INTO t VALUES `+values(now))
@@ -186,8 +186,8 @@ func TestAge(t *testing.T) {
 }
 
 func TestSweep(t *testing.T) {
-	onEachServer(t, func(t *testing.T, product *op.Database) {
-		live := newDatabase(t, product, twoRows)
+	onEachServer(t, func(t *testing.T, backend *op.Database) {
+		live := newDatabase(t, backend, twoRows)
 		killed, err := open()
 		check(t, err)
 		left, err := killed.create("")

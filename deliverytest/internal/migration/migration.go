@@ -22,13 +22,13 @@ type File struct {
 
 var (
 	// isDown matches the names of the files that undo another, in golang-migrate and Flyway.
-	isDown = regexp.MustCompile(`(?i:[._]down\.sql$)|^U\d[\d._]*__`)
+	downName = regexp.MustCompile(`(?i:[._]down\.sql$)|^U\d[\d._]*__`)
 	// version matches the number at the start of a name. One of Flyway has parts.
 	version = regexp.MustCompile(`^(?:V(\d[\d._]*)__|(\d+))`)
 	// These match the only names that those tools apply.
-	ofGoose, ofGolangMigrate = regexp.MustCompile(`^\d+_`), regexp.MustCompile(`^\d+_.*\.up\.sql$`)
+	gooseName, golangMigrateName = regexp.MustCompile(`^\d+_`), regexp.MustCompile(`^\d+_.*\.up\.sql$`)
 	// inGo matches the name of a migration that goose runs as code.
-	inGo = regexp.MustCompile(`^\d+_.*\.go$`)
+	goMigrationName = regexp.MustCompile(`^\d+_.*\.go$`)
 )
 
 // Read returns the migrations in a folder, in the order of their versions, or the one in a file.
@@ -52,7 +52,7 @@ func Read(path string, dialect Dialect) ([]File, error) {
 		isGoose = isGoose || bytes.Contains(data, []byte("+goose "))
 	}
 	// A key in a file that the service's tool passes over is in none of its databases.
-	applied := map[bool]*regexp.Regexp{true: ofGoose, false: ofGolangMigrate}[isGoose]
+	applied := map[bool]*regexp.Regexp{true: gooseName, false: golangMigrateName}[isGoose]
 	if slices.ContainsFunc(files, func(f File) bool { return applied.MatchString(f.Name) }) {
 		files = slices.DeleteFunc(files, func(f File) bool { return !applied.MatchString(f.Name) })
 	}
@@ -73,9 +73,9 @@ func list(path string) (paths []string, err error) {
 	})
 	for _, e := range entries {
 		switch name := e.Name(); {
-		case inGo.MatchString(name) && !strings.HasSuffix(name, "_test.go"):
+		case goMigrationName.MatchString(name) && !strings.HasSuffix(name, "_test.go"):
 			return nil, fmt.Errorf("%s is written in Go, so Setup must call the service's own code for its migrations", name)
-		case strings.EqualFold(filepath.Ext(name), ".sql") && !isDown.MatchString(name) && name[0] != '.' && !e.IsDir():
+		case strings.EqualFold(filepath.Ext(name), ".sql") && !downName.MatchString(name) && name[0] != '.' && !e.IsDir():
 			paths = append(paths, path+string(filepath.Separator)+name) // Join would change how the cache of go test sees it
 		}
 	}

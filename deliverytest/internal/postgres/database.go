@@ -40,7 +40,7 @@ func (s *server) create(template string) (*database, error) {
 		statement += " TEMPLATE " + template
 	}
 	_, err := s.admin.Exec(statement)
-	if denied := new(pq.Error); errors.As(err, &denied) && denied.Code == "42501" {
+	if pqErr := new(pq.Error); errors.As(err, &pqErr) && pqErr.Code == "42501" {
 		return nil, fmt.Errorf("creating a database: %w; run ALTER ROLE %s CREATEDB", err, pq.QuoteIdentifier(s.url.User.Username()))
 	} else if err != nil {
 		return nil, fmt.Errorf("creating a database: %w", err)

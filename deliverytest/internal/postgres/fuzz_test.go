@@ -152,7 +152,7 @@ func FuzzResponses(f *testing.F) {
 	}
 	fuzztest.Run(f, seeds, func(t *testing.T, stream string) {
 		s := newFakeSession()
-		s.carryAnswers(readerOf(stream))
+		s.carryResponses(readerOf(stream))
 		if got := writtenTo(s.client); got != wholeMessages(stream) || !strings.HasPrefix(stream, got) {
 			t.Errorf("the client gets %q", got)
 		}

@@ -36,9 +36,9 @@ const (
 	authenticated = 0
 	plainPassword = 3
 	md5Password   = 5
-	scramBegins   = 10
-	scramGoesOn   = 11
-	scramEnds     = 12
+	scramBegin    = 10
+	scramContinue = 11
+	scramFinal    = 12
 )
 
 // logIn answers the requests of the server for a password. It leaves its verdict in from, for the client.
@@ -55,19 +55,19 @@ func (s *session) logIn(from *bufio.Reader) error {
 		if err != nil {
 			return nil // the next read fails too
 		}
-		var answer string
+		var response string
 		switch request := firstInteger(m); request {
 		case plainPassword:
-			answer = password + "\x00"
+			response = password + "\x00"
 		case md5Password:
-			answer = fmt.Sprintf("md5%x\x00", md5.Sum(fmt.Appendf(nil, "%x%s", md5.Sum([]byte(password+user.Username())), m[9:])))
-		case scramBegins:
+			response = fmt.Sprintf("md5%x\x00", md5.Sum(fmt.Appendf(nil, "%x%s", md5.Sum([]byte(password+user.Username())), m[9:])))
+		case scramBegin:
 			exchange.Step(nil)
-			answer = "SCRAM-SHA-256\x00" + string(binary.BigEndian.AppendUint32(nil, uint32(len(exchange.Out())))) + string(exchange.Out())
-		case scramGoesOn:
+			response = "SCRAM-SHA-256\x00" + string(binary.BigEndian.AppendUint32(nil, uint32(len(exchange.Out())))) + string(exchange.Out())
+		case scramContinue:
 			exchange.Step(m[9:])
-			answer = string(exchange.Out())
-		case scramEnds:
+			response = string(exchange.Out())
+		case scramFinal:
 			continue
 		default:
 			return fmt.Errorf("its method %d of authentication is not supported", request)
@@ -75,6 +75,6 @@ func (s *session) logIn(from *bufio.Reader) error {
 		if err := exchange.Err(); err != nil {
 			return err
 		}
-		s.server.Write(message('p', answer)) // if that fails, so does the next read
+		s.server.Write(message('p', response)) // if that fails, so does the next read
 	}
 }

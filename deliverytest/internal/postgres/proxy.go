@@ -34,7 +34,7 @@ func urlOf(client op.Client, addr string) string {
 }
 
 func (x *proxy) Serve(_ context.Context, client net.Conn) {
-	s := &session{proxy: x, client: client, socket: client, answersEnded: make(chan struct{})}
+	s := &session{proxy: x, client: client, socket: client, responsesEnded: make(chan struct{})}
 	x.sessions.Add(s)
 	defer x.sessions.Remove(s)
 	s.serve()

@@ -12,8 +12,8 @@ func TestProxy(t *testing.T) {
 	if testing.Short() {
 		t.Skip("it needs a server")
 	}
-	product := New()
-	err := optest.TestProxy(&product.Backend, optest.Probe{
+	backend := New()
+	err := optest.TestProxy(&backend.Backend, optest.Probe{
 		Write: func(c op.Client, addr string) error {
 			db, err := connect(urlOf(c, addr))
 			if err != nil {
@@ -33,7 +33,7 @@ func TestProxy(t *testing.T) {
 		Supports: []op.Verdict{op.Hold, op.Down},
 		Errors:   map[op.Verdict]string{op.Fail: op.InjectedFailure},
 	})
-	if err := errors.Join(err, product.Close()); err != nil {
+	if err := errors.Join(err, backend.Close()); err != nil {
 		t.Error(err)
 	}
 }

@@ -22,7 +22,7 @@ const userTables = `
 		AND pg_has_role(c.relowner, 'USAGE')`
 
 // lockPatience limits the wait for a lock, which a transaction that the service has left open may hold.
-const lockPatience = 30 * time.Second
+const lockTimeout = 30 * time.Second
 
 func (d *database) Rows() (map[string][]string, error) {
 	if tables := d.readChanges(); tables != nil {
@@ -30,7 +30,7 @@ func (d *database) Rows() (map[string][]string, error) {
 	}
 	for began := time.Now(); ; {
 		tables, err := d.readAll()
-		if refusal := new(pq.Error); !errors.As(err, &refusal) || refusal.Code != "55P03" || time.Since(began) > lockPatience {
+		if pqErr := new(pq.Error); !errors.As(err, &pqErr) || pqErr.Code != "55P03" || time.Since(began) > lockTimeout {
 			return tables, err
 		}
 	}

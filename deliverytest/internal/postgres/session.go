@@ -42,8 +42,8 @@ type session struct {
 	// hasSpoken reports whether the client has sent anything, and isInTx whether the last answer has left a transaction open.
 	hasSpoken, isInTx atomic.Bool
 	// answersEnded is closed when the server has closed the connection.
-	answersEnded chan struct{}
-	pid          atomic.Int32
+	responsesEnded chan struct{}
+	pid            atomic.Int32
 
 	mu sync.Mutex
 	// pending holds the requests without an answer, oldest first.
@@ -78,15 +78,15 @@ func (s *session) serve() {
 	}
 	defer s.server.Close()
 	last := op.Response{HasFailed: true}
-	answers := bufio.NewReader(s.server)
+	responses := bufio.NewReader(s.server)
 	if _, err = s.server.Write(startup); err == nil && isOwn {
-		if err = s.logIn(answers); err != nil {
+		if err = s.logIn(responses); err != nil {
 			s.proxy.gate.Refuse("the proxy cannot log in to PostgreSQL: " + err.Error())
 		}
 	}
 	go func() {
-		defer close(s.answersEnded)
-		last.Remark = s.carryAnswers(answers)
+		defer close(s.responsesEnded)
+		last.Remark = s.carryResponses(responses)
 		s.client.Close()
 	}()
 	if err == nil {
@@ -95,11 +95,11 @@ func (s *session) serve() {
 	// The server closes its end after it has rolled back. One that is busy does not notice, so the wait has a limit.
 	s.server.(interface{ CloseWrite() error }).CloseWrite()
 	s.server.SetReadDeadline(time.Now().Add(10 * time.Second))
-	<-s.answersEnded
+	<-s.responsesEnded
 	s.isInTx.Store(false)
 	s.expect(s.housekeeping(), "") // so the gate learns that any transaction is over
 	for ; len(s.pending) > 0; last.Remark = "" {
-		s.answered(last)
+		s.reportResponse(last)
 	}
 }
 
@@ -295,7 +295,7 @@ func (s *session) hold(request []byte, after op.After) error {
 		if verdict != op.Cut {
 			return s.write(command("COMMIT"), s.housekeeping(), "12C3")
 		}
-	case <-s.answersEnded:
+	case <-s.responsesEnded:
 	}
 	return net.ErrClosed
 }
@@ -325,14 +325,14 @@ func (s *session) write(request []byte, after op.After, hidden string) error {
 }
 
 // carryAnswers reads until the server closes the connection, even if the client has gone. It returns the remark on any last error.
-func (s *session) carryAnswers(from *bufio.Reader) string {
+func (s *session) carryResponses(from *bufio.Reader) string {
 	to := bufio.NewWriter(s.client)
-	var answer op.Response
+	var response op.Response
 	for isReady := false; ; {
 		m, err := readMessage(from)
 		if err != nil {
 			to.Flush()
-			return answer.Remark
+			return response.Remark
 		}
 		s.mu.Lock()
 		isHidden := len(s.pending) > 0 && strings.IndexByte(s.pending[0].hidden, m[0]) >= 0
@@ -345,28 +345,28 @@ func (s *session) carryAnswers(from *bufio.Reader) string {
 			s.proxy.mu.Unlock()
 			s.pid.Store(pid)
 		case 'D': // DataRow
-			answer.Digest = crc32.Update(answer.Digest, crc32.IEEETable, m)
+			response.Digest = crc32.Update(response.Digest, crc32.IEEETable, m)
 		case 'C': // CommandComplete, such as "INSERT 0 2"
 			tag := strings.TrimSuffix(string(m[5:]), "\x00")
 			rows, _ := strconv.Atoi(tag[strings.LastIndexByte(tag, ' ')+1:])
-			answer.Rows += rows
+			response.Rows += rows
 		case 'E': // ErrorResponse
-			answer.HasFailed = true
+			response.HasFailed = true
 			_, text, _ := strings.Cut(string(m), "\x00M")
 			switch text, _, _ = strings.Cut(text, "\x00"); {
 			case !isReady: // the service would take this for a fault of the test
 				s.proxy.gate.Refuse("PostgreSQL refuses a connection: " + text)
 			case text != op.InjectedFailure:
-				answer.Remark = "PostgreSQL answers: " + text
+				response.Remark = "PostgreSQL answers: " + text
 			}
 		case 'Z': // ReadyForQuery
 			isInTx := string(m[5:]) != "I"
 			s.isInTx.Store(isInTx)
-			isReady, answer.IsInTx = true, isInTx && !isHidden
-			if s.answered(answer) != op.Pass {
+			isReady, response.IsInTx = true, isInTx && !isHidden
+			if s.reportResponse(response) != op.Pass {
 				op.Reset(s.socket)
 			}
-			answer = op.Response{}
+			response = op.Response{}
 		}
 		if !isHidden {
 			to.Write(m)
@@ -378,7 +378,7 @@ func (s *session) carryAnswers(from *bufio.Reader) string {
 }
 
 // answered tells the gate that the oldest request is over, if there is one, and returns the verdict on its answer.
-func (s *session) answered(answer op.Response) op.Verdict {
+func (s *session) reportResponse(response op.Response) op.Verdict {
 	s.mu.Lock()
 	if len(s.pending) == 0 {
 		s.mu.Unlock()
@@ -387,7 +387,7 @@ func (s *session) answered(answer op.Response) op.Verdict {
 	x := s.pending[0]
 	s.pending = s.pending[1:]
 	s.mu.Unlock()
-	verdict := x.after(answer)
+	verdict := x.after(response)
 	x.verdict <- verdict
 	return verdict
 }

@@ -16,7 +16,7 @@ import (
 // is no part of a key counts as a time if it is a Unix time of the last day or the next week, in any unit.
 // No trigger runs, and a column is left alone if a constraint forbids the change.
 func (d *database) ShiftTimes(by time.Duration, fixed []time.Time) error {
-	_, err := d.db.Exec(`SET lock_timeout = '30s'; DO ` + pq.QuoteLiteral(fmt.Sprintf(ageBlock,
+	_, err := d.db.Exec(`SET lock_timeout = '30s'; DO ` + pq.QuoteLiteral(fmt.Sprintf(shiftBlock,
 		pq.QuoteLiteral(timestampShift(by, fixed)), pq.QuoteLiteral(integerShift(by, fixed, time.Now())))))
 	return err
 }
@@ -45,7 +45,7 @@ func integerShift(by time.Duration, fixed []time.Time, now time.Time) string {
 }
 
 // ageBlock is the format of the block that does the work, given the shifts for timestamps and integers.
-const ageBlock = `
+const shiftBlock = `
 	DECLARE
 		col record;
 		shift text;

@@ -8,18 +8,18 @@ import (
 	"time"
 )
 
-func TestAgeOfIntegers(t *testing.T) {
+func TestShiftOfIntegers(t *testing.T) {
 	if testing.Short() {
 		t.Skip("it needs a server")
 	}
-	product := New()
-	opened, err := product.Open()
+	backend := New()
+	opened, err := backend.Open()
 	if err != nil {
 		t.Fatal(err)
 	}
 	d := opened.(*database)
 	defer func() {
-		if err := errors.Join(d.Close(), product.Close()); err != nil {
+		if err := errors.Join(d.Close(), backend.Close()); err != nil {
 			t.Error(err)
 		}
 	}()

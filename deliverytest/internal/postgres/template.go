@@ -37,7 +37,7 @@ type template struct {
 }
 
 // mostRows is the number of rows from which a new copy is quicker than a refill.
-const mostRows = 10000
+const maxRefillRows = 10000
 
 // spares has an element for each refilled copy of any test, since each keeps a connection.
 var spares = make(chan struct{}, 8)
@@ -76,7 +76,7 @@ func (d *database) Freeze() (err error) {
 func (t *template) prepareRefills(db *sql.DB) (err error) {
 	var queries []string
 	for _, r := range t.relations {
-		if !r.isCatalog && !r.hasStatistics && r.count <= mostRows {
+		if !r.isCatalog && !r.hasStatistics && r.count <= maxRefillRows {
 			queries = append(queries, fmt.Sprintf("SELECT %d, coalesce(array_agg(t.*)::text, '') FROM %s t;", r.oid, r.name))
 		}
 	}
@@ -227,7 +227,7 @@ func (t *template) refillTables(tx *sql.Tx, stale []relation) error {
 	disable, enable, rows := "", "", 0
 	for i, r := range stale {
 		array, canRefill := t.arrays[r.oid] // a catalog has none
-		if rows += r.count; !canRefill || rows > mostRows {
+		if rows += r.count; !canRefill || rows > maxRefillRows {
 			return errNoRefill
 		}
 		if names = append(names, r.name); array != "" {

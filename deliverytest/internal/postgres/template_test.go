@@ -25,14 +25,14 @@ func TestRefill(t *testing.T) {
 		INSERT INTO orders (t, cents) VALUES (E'it''s \\ "a", (b)', 0.1), (NULL, NULL), ('', 3); UPDATE orders SET cents = 1e-7 WHERE id = 1;
 		INSERT INTO "Lines" (of_order, tags, data) VALUES (1, '{a,NULL}', '\x00ff'), (2, NULL, NULL); INSERT INTO events VALUES (1)`
 	const probe = `INSERT INTO orders (t) VALUES ('probe'); INSERT INTO "Lines" DEFAULT VALUES; UPDATE audit SET at = NULL; INSERT INTO events SELECT nextval('down')`
-	product := New()
-	opened, err := product.Open()
+	backend := New()
+	opened, err := backend.Open()
 	if err != nil {
 		t.Fatal(err)
 	}
 	template := opened.(*database)
 	defer func() {
-		if err := errors.Join(template.Close(), product.Close()); err != nil {
+		if err := errors.Join(template.Close(), backend.Close()); err != nil {
 			t.Error(err)
 		}
 	}()
