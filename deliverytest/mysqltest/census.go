@@ -67,7 +67,8 @@ func (c *census) read(conn *sql.Conn) (isFresh bool, err error) {
 	if !slices.ContainsFunc(found, func(row []string) bool { return strings.Contains(row[2], mark) }) {
 		return false, err
 	}
-	c.taken, c.waiting = now, nil
+	c.taken = now
+	c.waiting = nil
 	for _, row := range found {
 		if row[1] == "LOCK WAIT" {
 			c.waiting = append(c.waiting, row[0])

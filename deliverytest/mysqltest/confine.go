@@ -73,7 +73,8 @@ func (d *database) confineStatement(p part) error {
 	case isDefinition && object.Is("DATABASE", "SCHEMA"):
 		return d.confineDatabase(p, p[slices.Index(p, object)+1:])
 	case isDefinition && object.Is("USER", "ROLE"), verb == "GRANT", verb == "REVOKE",
-		verb == "FLUSH" && object.Is("PRIVILEGES"), verb == "SET" && (object.Is("PASSWORD", "DEFAULT") || object.Is("ROLE") && !p.at(2).Is("=", ":")):
+		verb == "FLUSH" && object.Is("PRIVILEGES"),
+		verb == "SET" && (object.Is("PASSWORD", "DEFAULT") || object.Is("ROLE") && !p.at(2).Is("=", ":")):
 		p.disable() // the proxy logs in for any user
 	case isDefinition && object.Is("TABLESPACE", "UNDO", "LOGFILE", "SERVER", "INSTANCE", "RESOURCE", "SPATIAL") && !p.has("INDEX"),
 		(verb == "START" || verb == "STOP") && !object.Is("TRANSACTION"), verb == "LOCK" && object.Is("INSTANCE"),
@@ -123,7 +124,8 @@ func (d *database) confineUse(p part) error {
 	if d.aliases.used != "" && d.aliases.used != name {
 		return fmt.Errorf("a test has only one database, so it cannot USE both %s and %s", d.aliases.used, name)
 	}
-	d.aliases.used, *p[1] = name, keywords(d.name)
+	d.aliases.used = name
+	*p[1] = keywords(d.name)
 	return nil
 }
 
@@ -182,8 +184,10 @@ func (p part) qualifiers(own string) (indexes []int) {
 	for i, t := range p {
 		c, before := &open[len(open)-1], p.at(i-1)
 		if t.Name() != "" && p.at(i+1).Is(".") && !before.Is(".") {
-			isObject := before.Is("INTO", "TO", "EXISTS", "REFERENCES", "VIEW", "TRIGGER", "PROCEDURE", "FUNCTION", "CALL", "TRUNCATE") ||
-				before.Is("ON") && awaitsOn || c.listsTables && before.Is("FROM", "JOIN", "UPDATE", "TABLE", "TABLES", "IGNORE", ",")
+			isObject := before.Is("INTO", "TO", "EXISTS", "REFERENCES", "VIEW", "TRIGGER",
+				"PROCEDURE", "FUNCTION", "CALL", "TRUNCATE") ||
+				before.Is("ON") && awaitsOn ||
+				c.listsTables && before.Is("FROM", "JOIN", "UPDATE", "TABLE", "TABLES", "IGNORE", ",")
 			if isObject || t.Name() == own || p.at(i+3).Is(".") {
 				indexes = append(indexes, i)
 			}

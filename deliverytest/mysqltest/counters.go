@@ -15,7 +15,8 @@ func (c counters) spread(tables []table) counters {
 			highest = max(highest, next-1)
 		}
 	}
-	spread, start := counters{}, highest/rangeSize*rangeSize
+	spread := counters{}
+	start := highest / rangeSize * rangeSize
 	for _, t := range tables {
 		if next, ok := c[t.name]; ok {
 			start += rangeSize

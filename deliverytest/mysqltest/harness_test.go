@@ -149,7 +149,8 @@ func (p *process) Before(o op.Operation) (op.Verdict, op.After) {
 	if !o.IsStatement() {
 		return verdict, after
 	}
-	if p.operations = append(p.operations, o); p.decide != nil {
+	p.operations = append(p.operations, o)
+	if p.decide != nil {
 		verdict, after = p.decide(o)
 		p.decide = nil
 	}

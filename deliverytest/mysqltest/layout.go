@@ -63,7 +63,8 @@ func (d *database) currentLayout() (*layout, error) {
 func (d *database) forgetLayout() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.layout, d.revision = nil, d.revision+1
+	d.layout = nil
+	d.revision++
 }
 
 func (d *database) readLayout() (*layout, error) {
@@ -75,7 +76,8 @@ func (d *database) readLayout() (*layout, error) {
 		"SELECT trigger_name, event_object_table, event_manipulation FROM information_schema.triggers WHERE trigger_schema = ? ORDER BY action_order, 1",
 	} {
 		var err error
-		if found[i], err = texts(d.server.admin, query, d.name); err != nil && !hasCode(err, errUnknownTable) { // MariaDB may lack its table of routines
+		found[i], err = texts(d.server.admin, query, d.name)
+		if err != nil && !hasCode(err, errUnknownTable) { // MariaDB may lack its table of routines
 			return nil, err
 		}
 	}
@@ -85,7 +87,9 @@ func (d *database) readLayout() (*layout, error) {
 		extra := strings.ToLower(row[5])
 		columns[row[0]] = append(columns[row[0]], column{
 			name: row[1], dataType: strings.ToLower(row[2]), fullType: row[3], precision: precision,
-			isGenerated: strings.Contains(extra, " generated"), isCounter: strings.Contains(extra, "auto_increment"), followsUpdates: strings.Contains(extra, "on update"),
+			isGenerated:    strings.Contains(extra, " generated"),
+			isCounter:      strings.Contains(extra, "auto_increment"),
+			followsUpdates: strings.Contains(extra, "on update"),
 		})
 	}
 	slices.SortFunc(found[0], slices.Compare)

@@ -65,7 +65,8 @@ func readGreeting(from io.Reader) (g greeting, err error) {
 	g.middle = f.take(3)
 	g.capabilities = capabilities(low|f.integer(2)<<16)&(sessionCapabilities|loginCapabilities) | 1
 	g.challengeSize = byte(f.integer(1))
-	if f.take(10); f.isShort || len(f.rest) < 13 {
+	f.take(10)
+	if f.isShort || len(f.rest) < 13 {
 		return g, errMalformed
 	}
 	g.tail = f.rest
@@ -79,7 +80,8 @@ func (g greeting) payload() []byte {
 
 // forClient returns g with a method that each client allows.
 func (g greeting) forClient(takesTLS bool) greeting {
-	if g.tail = append(g.tail[:13:13], "caching_sha2_password\x00"...); takesTLS {
+	g.tail = append(g.tail[:13:13], "caching_sha2_password\x00"...)
+	if takesTLS {
 		g.capabilities |= canTLS
 	}
 	return g
@@ -97,7 +99,8 @@ func parseHello(payload []byte) (h hello, ok bool) {
 	h.capabilities = capabilities(f.integer(4))
 	f.take(4)
 	h.collation = byte(f.integer(1))
-	if f.take(23); len(f.rest) > 0 { // a request for TLS ends here
+	f.take(23)
+	if len(f.rest) > 0 { // a request for TLS ends here
 		h.user = f.text()
 		f.take(int(f.varying()))
 	}
@@ -147,7 +150,8 @@ func (s *session) logIn(g greeting, h hello) error {
 	writePackets(&replay, 0, g.payload())
 	l := &loan{Conn: s.server, from: io.MultiReader(&replay, s.server), hello: &h}
 	config := s.proxy.server.config.Clone()
-	config.Net, config.DBName = loanNetwork, s.proxy.name
+	config.Net = loanNetwork
+	config.DBName = s.proxy.name
 	connector, err := mysql.NewConnector(config)
 	if err != nil {
 		return err
@@ -190,7 +194,8 @@ func (l *loan) Write(b []byte) (int, error) {
 		return len(b), nil
 	}
 	if h := l.hello; h != nil {
-		b, l.hello = slices.Clone(b), nil
+		l.hello = nil
+		b = slices.Clone(b)
 		own := capabilities(binary.LittleEndian.Uint32(b[flagsAt:]))
 		binary.LittleEndian.PutUint32(b[flagsAt:], uint32(own&loginCapabilities|h.capabilities&sessionCapabilities))
 		b[collationAt] = h.collation

@@ -101,7 +101,8 @@ func okPacket(s status) []byte { return []byte{okHeader, 0, 0, byte(s), byte(s >
 // errorText returns the message in the packet of an error.
 func errorText(payload []byte) string {
 	f := fields{rest: payload}
-	if f.take(3); len(f.rest) > 0 && f.rest[0] == '#' {
+	f.take(3)
+	if len(f.rest) > 0 && f.rest[0] == '#' {
 		f.take(6)
 	}
 	return string(f.rest)
@@ -115,7 +116,8 @@ type fields struct {
 
 func (f *fields) take(n int) (taken []byte) {
 	if n < 0 || n > len(f.rest) {
-		f.rest, f.isShort = nil, true
+		f.rest = nil
+		f.isShort = true
 		return nil
 	}
 	taken, f.rest = f.rest[:n], f.rest[n:]

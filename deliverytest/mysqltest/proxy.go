@@ -35,7 +35,10 @@ func (x *proxy) Serve(ctx context.Context, client net.Conn) {
 		return
 	}
 	defer conn.Close()
-	s := &session{proxy: x, client: client, socket: client, server: conn, responses: bufio.NewReader(conn), prepared: map[statementID]*request{}}
+	s := &session{
+		proxy: x, client: client, socket: client, server: conn,
+		responses: bufio.NewReader(conn), prepared: map[statementID]*request{},
+	}
 	if err := s.begin(); err != nil {
 		return
 	}

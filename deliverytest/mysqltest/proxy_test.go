@@ -169,7 +169,8 @@ func TestDown(t *testing.T) {
 			t.Error("the session with a lock goes on")
 		}
 		var isMine bool
-		if check(t, other.QueryRowContext(context.Background(), "SELECT GET_LOCK('leader', 20)").Scan(&isMine)); !isMine {
+		check(t, other.QueryRowContext(context.Background(), "SELECT GET_LOCK('leader', 20)").Scan(&isMine))
+		if !isMine {
 			t.Error("its lock stays")
 		}
 	})
@@ -218,7 +219,8 @@ func TestIsBlocked(t *testing.T) {
 			holder := p.session(c.takes)
 			s, ended := p.start(p.session(), c.waits)
 			awaitBlocked(t, s)
-			if check(t, run(holder, c.releases)); strings.HasPrefix(c.takes, "BEGIN; UPDATE") && isBlocked(t, s) {
+			check(t, run(holder, c.releases))
+			if strings.HasPrefix(c.takes, "BEGIN; UPDATE") && isBlocked(t, s) {
 				t.Errorf("%s is still blocked", c.waits)
 			}
 			check(t, <-ended)
@@ -245,7 +247,8 @@ func TestDeadlock(t *testing.T) {
 			t.Errorf("not just the loser has left its transaction: %+v", p.responses)
 		}
 		status, err := p.link.Client.(*proxy).server.innoDBStatus()
-		if check(t, err); activityIn(status, s.(*session).id) == waiting {
+		check(t, err)
+		if activityIn(status, s.(*session).id) == waiting {
 			t.Error("a past deadlock counts as a wait")
 		}
 	})
@@ -261,7 +264,8 @@ func TestLocksOfRuns(t *testing.T) {
 		if got := []bool{take(first), take(second), take(first)}; !slices.Equal(got, []bool{true, true, false}) {
 			t.Errorf("a run, another, and the first again get the lock: %t", got)
 		}
-		if first.end(); !take(attach(t, first.link.Client.(*proxy).database)) {
+		first.end()
+		if !take(attach(t, first.link.Client.(*proxy).database)) {
 			t.Error("a lock outlasts its process")
 		}
 	})

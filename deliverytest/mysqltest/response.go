@@ -21,12 +21,14 @@ func failure(text string) *response {
 }
 
 func deadlock() *response {
-	return &response{op.Response{HasFailed: true}, [][]byte{errorPacket(errDeadlock, "40001", "Deadlock found when trying to get lock; try restarting transaction")}}
+	const text = "Deadlock found when trying to get lock; try restarting transaction"
+	return &response{op.Response{HasFailed: true}, [][]byte{errorPacket(errDeadlock, "40001", text)}}
 }
 
 // ask returns the answer to a request. After an error, the session is of no use.
 func (s *session) ask(request []byte) (*response, error) {
-	now, a := time.Now(), new(response)
+	a := new(response)
+	now := time.Now()
 	s.sent.Store(&now)
 	defer s.sent.Store(nil)
 	_, err := writePackets(s.server, 0, request)
@@ -53,8 +55,10 @@ func (s *session) receive(a *response) (packet, error) {
 	} else if len(p.payload) == 0 {
 		return p, errMalformed
 	}
-	if a.payloads = append(a.payloads, p.payload); p.payload[0] == errHeader {
-		a.HasFailed, a.Remark = true, string(s.proxy.server.flavor)+" answers: "+errorText(p.payload)
+	a.payloads = append(a.payloads, p.payload)
+	if p.payload[0] == errHeader {
+		a.HasFailed = true
+		a.Remark = string(s.proxy.server.flavor) + " answers: " + errorText(p.payload)
 	}
 	return p, nil
 }
@@ -82,7 +86,10 @@ func (s *session) readResults(a *response) error {
 		default:
 			err = s.readList(a, func([]byte) {})
 			if err == nil && !a.HasFailed {
-				err = s.readList(a, func(row []byte) { a.Rows, a.Digest = a.Rows+1, crc32.Update(a.Digest, crc32.IEEETable, row) })
+				err = s.readList(a, func(row []byte) {
+					a.Rows++
+					a.Digest = crc32.Update(a.Digest, crc32.IEEETable, row)
+				})
 			}
 		}
 		if err != nil || a.HasFailed || !s.status.has(moreResults) {
@@ -127,7 +134,8 @@ func (s *session) carryFile(a *response, next byte) (err error) {
 	if err := s.reply(a); err != nil {
 		return err
 	}
-	for a.payloads = nil; err == nil; {
+	a.payloads = nil
+	for err == nil {
 		var piece []byte
 		if piece, err = s.nextPayload(); err == nil {
 			next, err = writePackets(s.server, next, piece)

@@ -34,7 +34,9 @@ func (d *database) readRows() (map[string][]string, error) {
 		return nil, err
 	}
 	defer tx.Rollback()
-	tables, queries, keys := map[string][]string{}, make([]string, len(l.tables)), make([][]string, len(l.tables))
+	tables := map[string][]string{}
+	queries := make([]string, len(l.tables))
+	keys := make([][]string, len(l.tables))
 	for i, t := range l.tables {
 		queries[i] = fmt.Sprintf("SELECT %s FROM %s.%s", t.names(func(column) bool { return true }), d.name, quoteName(t.name))
 		tables[t.name] = nil
@@ -43,7 +45,8 @@ func (d *database) readRows() (map[string][]string, error) {
 		}
 	}
 	return tables, eachRow(tx, func(i int, values []sql.RawBytes) {
-		t, fields := l.tables[i], make([]string, len(values))
+		t := l.tables[i]
+		fields := make([]string, len(values))
 		for j, value := range values {
 			fields[j] = keys[i][j] + t.columns[j].literal(value)
 		}
@@ -58,7 +61,8 @@ func (c column) literal(value []byte) string {
 	}
 	switch text := string(value); c.dataType {
 	case "tinyint", "smallint", "mediumint", "int", "bigint", "decimal", "float", "double", "year":
-		if text = strings.TrimLeft(text, "0"); text == "" || text[0] == '.' { // ZEROFILL pads it
+		text = strings.TrimLeft(text, "0")
+		if text == "" || text[0] == '.' { // ZEROFILL pads it
 			return "0" + text
 		}
 		return text

@@ -132,7 +132,8 @@ func defineViews(exec executor, views []definition) error {
 		var failure error
 		for _, view := range views {
 			if err := exec(view.modes, view.text); err != nil {
-				later, failure = append(later, view), err
+				later = append(later, view)
+				failure = err
 			}
 		}
 		if len(later) == len(views) {

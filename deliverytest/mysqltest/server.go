@@ -68,30 +68,36 @@ const adminMode = "'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES'"
 // open connects to the server that [variable] names, or else to a temporary one,
 // and drops the databases that killed tests have left there.
 func open() (_ *server, err error) {
-	s, dsn := &server{opened: time.Now()}, os.Getenv(variable)
+	s := &server{opened: time.Now()}
+	dsn := os.Getenv(variable)
 	if dsn == "" {
 		if dsn, err = temporaryDSN(); err != nil {
 			return nil, err
 		}
 	}
-	if s.config, err = parse(dsn); err != nil {
+	s.config, err = parse(dsn)
+	if err != nil {
 		return nil, fmt.Errorf("%s %w", variable, err)
 	}
-	if s.databases, err = testdb.NewRegistry(s.drop); err != nil {
+	s.databases, err = testdb.NewRegistry(s.drop)
+	if err != nil {
 		return nil, err
 	}
 	config := s.config.Clone()
-	config.MultiStatements, config.InterpolateParams = true, true
+	config.MultiStatements = true
+	config.InterpolateParams = true
 	config.Params = map[string]string{
 		"sql_mode": adminMode, "time_zone": "'+00:00'", "autocommit": "1", "foreign_key_checks": "0", "sql_quote_show_create": "1",
 		"lock_wait_timeout": "30", "innodb_lock_wait_timeout": "30", "wait_timeout": "86400",
 	}
-	if s.admin, err = connect(config); err != nil {
+	s.admin, err = connect(config)
+	if err != nil {
 		return nil, err
 	}
 	s.admin.SetMaxOpenConns(10)
 	s.admin.SetMaxIdleConns(10)
-	if s.presence, err = s.admin.Conn(context.Background()); err != nil {
+	s.presence, err = s.admin.Conn(context.Background())
+	if err != nil {
 		s.admin.Close()
 		return nil, fmt.Errorf("cannot connect to MySQL at %s: %w", s.config.Addr, err)
 	}
@@ -126,15 +132,21 @@ func (s *server) account() string {
 // parse reads a DSN, and keeps only what it takes to log in. Its errors do not quote it, since it may hold a password.
 func parse(dsn string) (*mysql.Config, error) {
 	given, err := mysql.ParseDSN(dsn)
-	if err != nil || !slices.Contains([]string{"tcp", "tcp4", "tcp6", "unix"}, given.Net) || given.User == "mysql" && strings.HasPrefix(given.Passwd, "//") {
+	if err != nil || !slices.Contains([]string{"tcp", "tcp4", "tcp6", "unix"}, given.Net) ||
+		given.User == "mysql" && strings.HasPrefix(given.Passwd, "//") {
 		return nil, errors.New("must have the form USER:PASSWORD@tcp(HOST:PORT)/")
 	}
 	if !slices.Contains([]string{"", "false", "preferred"}, given.TLSConfig) {
 		return nil, errors.New("asks for TLS, which is not supported: the tests must read the statements")
 	}
 	config := mysql.NewConfig()
-	config.User, config.Passwd, config.Net, config.Addr = given.User, given.Passwd, given.Net, given.Addr
-	config.AllowCleartextPasswords, config.ServerPubKey, config.Timeout = given.AllowCleartextPasswords, given.ServerPubKey, 30*time.Second
+	config.User = given.User
+	config.Passwd = given.Passwd
+	config.Net = given.Net
+	config.Addr = given.Addr
+	config.AllowCleartextPasswords = given.AllowCleartextPasswords
+	config.ServerPubKey = given.ServerPubKey
+	config.Timeout = 30 * time.Second
 	return config, nil
 }
 
@@ -142,7 +154,8 @@ func (s *server) sweep() error {
 	found, err := texts(s.admin, "SHOW DATABASES")
 	for _, row := range found {
 		var isLeft bool
-		if prefix := testdb.PrefixOf(row[0]); prefix != "" && s.admin.QueryRow("SELECT IS_FREE_LOCK(?)", prefix).Scan(&isLeft) == nil && isLeft {
+		prefix := testdb.PrefixOf(row[0])
+		if prefix != "" && s.admin.QueryRow("SELECT IS_FREE_LOCK(?)", prefix).Scan(&isLeft) == nil && isLeft {
 			_ = s.drop(row[0]) // another test may be sweeping too, and a later one will try again
 		}
 	}

@@ -190,11 +190,14 @@ func (s *session) housekeeping() op.After {
 
 // stepFor returns the step that r is now.
 func (s *session) operationFor(r *request) op.Operation {
-	described, isAlone := r.operation, !s.status.has(inTransaction)
-	if !isAlone && !s.status.has(autocommit) && r.operation.Kind == op.Housekeeping && slices.ContainsFunc(r.parts, part.enablesAutocommit) {
+	described := r.operation
+	isAlone := !s.status.has(inTransaction)
+	if !isAlone && !s.status.has(autocommit) && r.operation.Kind == op.Housekeeping &&
+		slices.ContainsFunc(r.parts, part.enablesAutocommit) {
 		described = scan("COMMIT", sqlscan.BackslashEscapes).describe()
 	}
-	if described.Session = s; described.Kind == op.Housekeeping {
+	described.Session = s
+	if described.Kind == op.Housekeeping {
 		return described
 	}
 	if isAlone && s.status.has(autocommit) {
@@ -204,11 +207,14 @@ func (s *session) operationFor(r *request) op.Operation {
 			}
 			return nil
 		})
-		described.Autocommits, described.IsAtomic = e != noWrite, e == atomicWrite || s.hasTableLocks
+		described.Autocommits = e != noWrite
+		described.IsAtomic = e == atomicWrite || s.hasTableLocks
 	}
 	described.MayLoseTx = s.hasWritten && !isAlone && described.Kind == op.Write
 	s.hasWritten = !described.IsTxControl() && (s.hasWritten && !isAlone || described.Kind == op.Write)
-	described.IsOutsideTx = isAlone && s.proxy.sessions.Any(func(other *session) bool { return other.proxy == s.proxy && other.isInTx.Load() })
+	described.IsOutsideTx = isAlone && s.proxy.sessions.Any(func(other *session) bool {
+		return other.proxy == s.proxy && other.isInTx.Load()
+	})
 	return described
 }
 
@@ -282,7 +288,8 @@ func (s *session) hold(r *request, payload []byte, after op.After) error {
 		a, err = s.run(r, payload)
 	}
 	s.isInTx.Store(false)
-	if a.IsInTx = false; err != nil {
+	a.IsInTx = false
+	if err != nil {
 		return s.finish(after, a, err)
 	}
 	verdict := after(a.Response)

@@ -55,14 +55,16 @@ func (c column) isTime() bool { return c.dataType == "datetime" || c.dataType ==
 
 func timeShift(c column, by time.Duration, fixed []time.Time, now time.Time) shift {
 	literal := func(t time.Time) string { return t.Format("'2006-01-02 15:04:05.999999'") }
-	name, unit := quoteName(c.name), time.Second
+	name := quoteName(c.name)
+	unit := time.Second
 	for range c.precision {
 		unit /= 10
 	}
 	var stored []string
 	for _, t := range fixed {
 		for _, t := range []time.Time{t.Round(unit), t.Truncate(unit)} { // as MySQL and MariaDB store it
-			if stored = append(stored, literal(t.UTC())); c.dataType == "datetime" {
+			stored = append(stored, literal(t.UTC()))
+			if c.dataType == "datetime" {
 				stored = append(stored, literal(t.Local()))
 			}
 		}
@@ -72,7 +74,8 @@ func timeShift(c column, by time.Duration, fixed []time.Time, now time.Time) shi
 }
 
 func integerShift(c column, ranges []timeshift.Range) shift {
-	name, amount := quoteName(c.name), "CASE"
+	name := quoteName(c.name)
+	amount := "CASE"
 	for _, r := range ranges {
 		var stored []string
 		for _, n := range r.Fixed {
@@ -86,9 +89,10 @@ func integerShift(c column, ranges []timeshift.Range) shift {
 
 // except returns the end of a condition that leaves out some values of a column.
 func except(name string, values []string) string {
-	if slices.Sort(values); len(values) == 0 {
+	if len(values) == 0 {
 		return ""
 	}
+	slices.Sort(values)
 	return " AND " + name + " NOT IN (" + strings.Join(slices.Compact(values), ", ") + ")"
 }
 
@@ -117,7 +121,8 @@ func (d *database) shiftTable(l *layout, t table, shifts []shift) error {
 			if err != nil {
 				return err
 			}
-			drops, triggers = append(drops, "DROP TRIGGER "+quoteName(trigger.name)), append(triggers, def)
+			drops = append(drops, "DROP TRIGGER "+quoteName(trigger.name))
+			triggers = append(triggers, def)
 		}
 	}
 	if len(drops) > 0 {

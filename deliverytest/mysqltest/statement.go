@@ -61,7 +61,8 @@ func isHousekeeping(code sqlscan.Tokens) bool {
 // enablesAutocommit reports whether p has "autocommit = 1", which commits an open transaction.
 func (p part) enablesAutocommit() bool {
 	for i, t := range p {
-		if value := p.at(i + 2); t.Is("autocommit", "@@autocommit") && p.at(i+1).Is("=") && (value.Text == "1" || value.Is("ON", "TRUE")) {
+		value := p.at(i + 2)
+		if t.Is("autocommit", "@@autocommit") && p.at(i+1).Is("=") && (value.Text == "1" || value.Is("ON", "TRUE")) {
 			return true
 		}
 	}
@@ -125,7 +126,8 @@ func (p part) holdsState() bool { return p.verb() == "LOCK" || p.calls("GET_LOCK
 
 // mayCommit reports whether the body of a procedure may begin or end a transaction.
 func mayCommit(body string) bool {
-	return sqlscan.MySQL(body, sqlscan.BackslashEscapes).Has("START", "COMMIT", "ROLLBACK", "CALL", "EXECUTE", "CREATE", "ALTER", "DROP", "TRUNCATE", "RENAME", "autocommit")
+	return sqlscan.MySQL(body, sqlscan.BackslashEscapes).Has("START", "COMMIT", "ROLLBACK", "CALL", "EXECUTE",
+		"CREATE", "ALTER", "DROP", "TRUNCATE", "RENAME", "autocommit")
 }
 
 // An effect says what a request does if no transaction is open.

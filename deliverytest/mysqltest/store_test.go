@@ -179,7 +179,8 @@ func TestShiftTimes(t *testing.T) {
 		if rows := rowsOf(t, d); !slices.Equal(rows["t"], rows["want"]) || len(rows["log"]) > 0 {
 			t.Errorf("the tables are %v", rows)
 		}
-		if use(t, d, "UPDATE t SET amount = 1"); len(rowsOf(t, d)["log"]) != 1 {
+		use(t, d, "UPDATE t SET amount = 1")
+		if len(rowsOf(t, d)["log"]) != 1 {
 			t.Error("the trigger is gone")
 		}
 	})

@@ -42,13 +42,16 @@ type template struct {
 
 func (d *database) Freeze() (err error) {
 	t := &template{source: d, aliases: d.currentAliases(), indirect: map[string]bool{}}
-	if t.rows, err = d.Rows(); err != nil {
+	t.rows, err = d.Rows()
+	if err != nil {
 		return err
 	}
-	if t.layout, err = d.currentLayout(); err != nil {
+	t.layout, err = d.currentLayout()
+	if err != nil {
 		return err
 	}
-	if t.schema, t.next, err = d.readSchema(t.layout); err != nil {
+	t.schema, t.next, err = d.readSchema(t.layout)
+	if err != nil {
 		return err
 	}
 	t.next = t.next.spread(t.layout.tables)
@@ -138,7 +141,9 @@ func (t *template) copiedSchema() *schema {
 }
 
 func (t *template) adopt(c *database) *database {
-	c.origin, c.layout, c.aliases = t, t.layout, t.aliases
+	c.origin = t
+	c.layout = t.layout
+	c.aliases = t.aliases
 	return c
 }
 
@@ -192,7 +197,8 @@ func (t *template) staleTables(used *database) (stale []table, err error) {
 	}
 	for _, tab := range t.layout.tables {
 		name := strings.ToLower(tab.name)
-		if used.touched[name] || t.indirect[name] || next[tab.name] != t.next[tab.name] || !slices.Equal(rows[tab.name], t.rows[tab.name]) {
+		if used.touched[name] || t.indirect[name] || next[tab.name] != t.next[tab.name] ||
+			!slices.Equal(rows[tab.name], t.rows[tab.name]) {
 			stale = append(stale, tab)
 		}
 	}

@@ -26,7 +26,8 @@ var (
 	// version matches the number at the start of a name. One of Flyway has parts.
 	version = regexp.MustCompile(`^(?:V(\d[\d._]*)__|(\d+))`)
 	// These match the only names that those tools apply.
-	gooseName, golangMigrateName = regexp.MustCompile(`^\d+_`), regexp.MustCompile(`^\d+_.*\.up\.sql$`)
+	gooseName         = regexp.MustCompile(`^\d+_`)
+	golangMigrateName = regexp.MustCompile(`^\d+_.*\.up\.sql$`)
 	// inGo matches the name of a migration that goose runs as code.
 	goMigrationName = regexp.MustCompile(`^\d+_.*\.go$`)
 )
@@ -52,7 +53,10 @@ func Read(path string, dialect Dialect) ([]File, error) {
 		isGoose = isGoose || bytes.Contains(data, []byte("+goose "))
 	}
 	// A key in a file that the service's tool passes over is in none of its databases.
-	applied := map[bool]*regexp.Regexp{true: gooseName, false: golangMigrateName}[isGoose]
+	applied := golangMigrateName
+	if isGoose {
+		applied = gooseName
+	}
 	if slices.ContainsFunc(files, func(f File) bool { return applied.MatchString(f.Name) }) {
 		files = slices.DeleteFunc(files, func(f File) bool { return !applied.MatchString(f.Name) })
 	}

@@ -45,7 +45,8 @@ func (s *server) create(template string) (*database, error) {
 	} else if err != nil {
 		return nil, fmt.Errorf("creating a database: %w", err)
 	}
-	if d.db, err = s.connect(d.name); err != nil {
+	d.db, err = s.connect(d.name)
+	if err != nil {
 		return nil, errors.Join(err, s.drop(d.name))
 	}
 	return d, nil

@@ -25,7 +25,8 @@ func (d *database) Connect(gate op.Gate, _ *net.TCPAddr) op.Client {
 func urlOf(client op.Client, addr string) string {
 	u := url.URL{Scheme: "postgres", Host: addr, RawQuery: "sslmode=disable"}
 	if x, ok := client.(*proxy); ok {
-		u.User, u.Path = x.server.url.User, "/"+x.name
+		u.User = x.server.url.User
+		u.Path = "/" + x.name
 		if password, _ := u.User.Password(); password == "" {
 			u.User = url.UserPassword(u.User.Username(), "unused") // some configurations require one
 		}
@@ -51,7 +52,9 @@ func (d *database) WhyStuck() string {
 
 // clients returns the sessions that the server has in d, apart from the test's own.
 func (d *database) clients() ([]int32, error) {
-	return column[int32](d.db, `SELECT pid FROM pg_stat_activity WHERE datname = $1 AND backend_type = 'client backend' AND application_name <> $2`, d.name, d.server.databases.Prefix)
+	return column[int32](d.db,
+		`SELECT pid FROM pg_stat_activity WHERE datname = $1 AND backend_type = 'client backend' AND application_name <> $2`,
+		d.name, d.server.databases.Prefix)
 }
 
 func (d *database) IsBypassed() (bool, error) {
@@ -65,7 +68,8 @@ func (d *database) IsBypassed() (bool, error) {
 }
 
 func (s *session) IsBlocked() (isBlocked bool, err error) {
-	if err = s.proxy.server.admin.QueryRow(fmt.Sprintf("SELECT cardinality(pg_blocking_pids(%d)) > 0", s.pid.Load())).Scan(&isBlocked); err != nil {
+	query := fmt.Sprintf("SELECT cardinality(pg_blocking_pids(%d)) > 0", s.pid.Load())
+	if err = s.proxy.server.admin.QueryRow(query).Scan(&isBlocked); err != nil {
 		err = fmt.Errorf("asking PostgreSQL for its locks: %w", err)
 	}
 	return isBlocked, err

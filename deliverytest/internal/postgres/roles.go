@@ -71,7 +71,8 @@ func (d *database) confine(statement sqlscan.Tokens) string {
 	if changes == nil || d.server.isTemporary {
 		changes = []string{"false"}
 	}
-	block := fmt.Sprintf(roleBlock, pq.QuoteLiteral(text), strings.Join(changes, " OR "), verb == "CREATE", pq.QuoteLiteral(d.name))
+	block := fmt.Sprintf(roleBlock,
+		pq.QuoteLiteral(text), strings.Join(changes, " OR "), verb == "CREATE", pq.QuoteLiteral(d.name))
 	return "DO " + pq.QuoteLiteral(block)
 }
 
@@ -88,8 +89,8 @@ func (d *database) foreignChanges(code sqlscan.Tokens) (conditions []string) {
 				conditions = append(conditions, hasForeign(rest[2:3]))
 			}
 		case t.Is(stringEdge) && changesComputedRole(rest[1:]): // it may be any role that the block names
-			namesOwnRole := code.Has(ownRole...)
-			conditions = append(conditions, "EXISTS (SELECT FROM pg_roles WHERE "+isNamed+" AND NOT "+isTestRole+")", fmt.Sprint(namesOwnRole))
+			const namesForeignRole = "EXISTS (SELECT FROM pg_roles WHERE " + isNamed + " AND NOT " + isTestRole + ")"
+			conditions = append(conditions, namesForeignRole, fmt.Sprint(code.Has(ownRole...)))
 		case t.Is("GRANT", "REVOKE"):
 			if roles, members := membership(rest); members != nil { // a membership ends when either role is dropped
 				conditions = append(conditions, hasForeign(roles)+" AND "+hasForeign(members))

@@ -29,13 +29,15 @@ func readRoutines(db *sql.DB) (routines, error) {
 		if err := rows.Scan(&name, &body); err != nil {
 			return nil, err
 		}
-		r[name], bodies[name] = false, append(bodies[name], codeOf(body)...)
+		r[name] = false
+		bodies[name] = append(bodies[name], codeOf(body)...)
 	}
 	for hasGrown := true; hasGrown; { // a procedure may call one that commits
 		hasGrown = false
 		for name, body := range bodies {
 			if !r[name] && r.mayCommit(body) {
-				r[name], hasGrown = true, true
+				r[name] = true
+				hasGrown = true
 			}
 		}
 	}

@@ -96,7 +96,8 @@ func (d *database) readAll() (map[string][]string, error) {
 func readTables(tx *sql.Tx, tables []relation, into map[string][]string) error {
 	queries, sources := make([]string, len(tables)), make([]string, len(tables))
 	for i, r := range tables {
-		queries[i], sources[i] = fmt.Sprintf("SELECT %d, to_jsonb(t.*)::text FROM %s t;", i, r.name), r.source()
+		queries[i] = fmt.Sprintf("SELECT %d, to_jsonb(t.*)::text FROM %s t;", i, r.name)
+		sources[i] = r.source()
 		into[sources[i]] = nil
 	}
 	return eachRow(tx, strings.Join(queries, ""), func(rows *sql.Rows) error {

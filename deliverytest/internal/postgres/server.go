@@ -78,16 +78,19 @@ func open() (*server, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s %w", Variable, err)
 	}
-	if s.databases, err = testdb.NewRegistry(s.drop); err != nil {
+	s.databases, err = testdb.NewRegistry(s.drop)
+	if err != nil {
 		return nil, err
 	}
 	s.isTemporary = os.Getenv(Variable) == ""
-	if s.admin, err = s.connect(strings.TrimPrefix(s.url.Path, "/")); err != nil {
+	s.admin, err = s.connect(strings.TrimPrefix(s.url.Path, "/"))
+	if err != nil {
 		return nil, err
 	}
 	s.admin.SetMaxOpenConns(8)
 	s.admin.SetMaxIdleConns(8)
-	if s.presence, err = s.admin.Conn(context.Background()); err != nil {
+	s.presence, err = s.admin.Conn(context.Background())
+	if err != nil {
 		s.admin.Close()
 		return nil, fmt.Errorf("cannot connect to PostgreSQL at %s: %w", s.address, err)
 	}
@@ -111,12 +114,14 @@ func parse(address string) (*server, error) {
 	if mode := query.Get("sslmode"); mode == "require" || strings.HasPrefix(mode, "verify") {
 		return nil, errors.New("asks for TLS, which is not supported: the tests must read the statements")
 	}
-	host, port := cmp.Or(query.Get("host"), u.Hostname(), "localhost"), cmp.Or(query.Get("port"), u.Port(), "5432")
+	host := cmp.Or(query.Get("host"), u.Hostname(), "localhost")
+	port := cmp.Or(query.Get("port"), u.Port(), "5432")
 	user := cmp.Or(query.Get("user"), u.User.Username(), os.Getenv("PGUSER"), os.Getenv("USER"), "postgres")
 	password, _ := u.User.Password()
 	s := &server{network: "tcp", address: net.JoinHostPort(host, port)}
 	if strings.HasPrefix(host, "/") {
-		s.network, s.address = "unix", filepath.Join(host, ".s.PGSQL."+port)
+		s.network = "unix"
+		s.address = filepath.Join(host, ".s.PGSQL."+port)
 	}
 	s.url = &url.URL{
 		Scheme:   "postgres",
@@ -130,7 +135,8 @@ func parse(address string) (*server, error) {
 // connect returns a pool that does not go through a proxy.
 func (s *server) connect(database string) (*sql.DB, error) {
 	u := *s.url
-	u.Path, u.RawQuery = "/"+database, u.RawQuery+"&timezone=UTC&statement_timeout=0&application_name="+s.databases.Prefix
+	u.Path = "/" + database
+	u.RawQuery += "&timezone=UTC&statement_timeout=0&application_name=" + s.databases.Prefix
 	if s.searchPath != "" {
 		u.RawQuery += "&search_path=" + url.QueryEscape(s.searchPath)
 	}

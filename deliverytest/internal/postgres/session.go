@@ -72,7 +72,8 @@ func (s *session) serve() {
 	if err != nil {
 		return
 	}
-	if s.server, err = net.DialTimeout(s.proxy.server.network, s.proxy.server.address, 30*time.Second); err != nil {
+	s.server, err = net.DialTimeout(s.proxy.server.network, s.proxy.server.address, 30*time.Second)
+	if err != nil {
 		s.proxy.gate.Refuse("the proxy cannot reach PostgreSQL: " + err.Error())
 		return
 	}
@@ -98,8 +99,9 @@ func (s *session) serve() {
 	<-s.responsesEnded
 	s.isInTx.Store(false)
 	s.expect(s.housekeeping(), "") // so the gate learns that any transaction is over
-	for ; len(s.pending) > 0; last.Remark = "" {
+	for len(s.pending) > 0 {
 		s.reportResponse(last)
+		last.Remark = ""
 	}
 }
 
@@ -211,7 +213,8 @@ func (s *session) carryRequests(from *bufio.Reader) {
 		if err != nil {
 			return
 		}
-		request, executed = request[:0], nil
+		request = request[:0]
+		executed = nil
 	}
 }
 
@@ -235,16 +238,22 @@ func (s *session) send(request []byte, sql string) error {
 		s.holdsState.Store(true)
 	}
 	if verb := changesOtherData(code, s.proxy.name); verb != "" {
-		return s.write(raise("", "deliverytest: "+verb+" is not allowed, since a test may change only the database that it is given"), s.housekeeping(), "")
-	} else if isHousekeeping(code) {
+		why := "deliverytest: " + verb + " is not allowed, since a test may change only the database that it is given"
+		return s.write(raise("", why), s.housekeeping(), "")
+	}
+	if isHousekeeping(code) {
 		return s.write(request, s.housekeeping(), "")
 	}
 	s.mu.Lock()
 	isAlone := len(s.pending) == 0 && !s.isInTx.Load()
 	s.mu.Unlock()
-	statement, known := describe(tokens), s.proxy.routinesAfter(code)
-	statement.Session, statement.Autocommits = s, isAlone && known.canHold(code)
-	statement.IsOutsideTx = isAlone && s.proxy.sessions.Any(func(other *session) bool { return other.proxy == s.proxy && other.isInTx.Load() })
+	known := s.proxy.routinesAfter(code)
+	statement := describe(tokens)
+	statement.Session = s
+	statement.Autocommits = isAlone && known.canHold(code)
+	statement.IsOutsideTx = isAlone && s.proxy.sessions.Any(func(other *session) bool {
+		return other.proxy == s.proxy && other.isInTx.Load()
+	})
 	verdict, after := testdb.Ask(s.proxy.gate, statement)
 	switch verdict {
 	case op.Pass:
@@ -252,7 +261,8 @@ func (s *session) send(request []byte, sql string) error {
 	case op.Cut:
 		return net.ErrClosed
 	case op.Down:
-		if after(op.Response{HasFailed: true}); !isAlone {
+		after(op.Response{HasFailed: true})
+		if !isAlone {
 			s.socket.Close()
 		}
 		for _, other := range s.proxy.sessions.All() {
@@ -353,7 +363,8 @@ func (s *session) carryResponses(from *bufio.Reader) string {
 		case 'E': // ErrorResponse
 			response.HasFailed = true
 			_, text, _ := strings.Cut(string(m), "\x00M")
-			switch text, _, _ = strings.Cut(text, "\x00"); {
+			text, _, _ = strings.Cut(text, "\x00")
+			switch {
 			case !isReady: // the service would take this for a fault of the test
 				s.proxy.gate.Refuse("PostgreSQL refuses a connection: " + text)
 			case text != op.InjectedFailure:
@@ -362,7 +373,8 @@ func (s *session) carryResponses(from *bufio.Reader) string {
 		case 'Z': // ReadyForQuery
 			isInTx := string(m[5:]) != "I"
 			s.isInTx.Store(isInTx)
-			isReady, response.IsInTx = true, isInTx && !isHidden
+			isReady = true
+			response.IsInTx = isInTx && !isHidden
 			if s.reportResponse(response) != op.Pass {
 				op.Reset(s.socket)
 			}

@@ -23,7 +23,8 @@ func readSettings(db *sql.DB) (statements [][2]string, err error) {
 			return nil, err
 		}
 		name, value, _ := strings.Cut(setting, "=")
-		if isList := name == "search_path" || name == "temp_tablespaces" || strings.HasSuffix(name, "_preload_libraries"); !isList {
+		isList := name == "search_path" || name == "temp_tablespaces" || strings.HasSuffix(name, "_preload_libraries")
+		if !isList {
 			value = pq.QuoteLiteral(value)
 		} else if value == `""` { // the names in a list are quoted already, but SQL has no empty one
 			value = "''"

@@ -43,7 +43,8 @@ func isHousekeeping(code sqlscan.Tokens) bool {
 // createsSessionState reports whether a request has an effect that ends with its session: it starts
 // with LISTEN, or it takes a session-level advisory lock.
 func createsSessionState(code sqlscan.Tokens) bool {
-	return code.At(0).Is("LISTEN") || slices.ContainsFunc(calledNames(code.WithBodies().WithoutBlanks()), func(name string) bool {
+	called := calledNames(code.WithBodies().WithoutBlanks())
+	return code.At(0).Is("LISTEN") || slices.ContainsFunc(called, func(name string) bool {
 		return strings.HasPrefix(name, "pg_advisory_lock") || strings.HasPrefix(name, "pg_try_advisory_lock")
 	})
 }

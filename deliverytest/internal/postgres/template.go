@@ -54,16 +54,20 @@ func (d *database) Freeze() (err error) {
 	if err := d.spreadSequences(); err != nil {
 		return err
 	}
-	if t.routines, err = readRoutines(d.db); err != nil {
+	t.routines, err = readRoutines(d.db)
+	if err != nil {
 		return err
 	}
-	if t.settings, err = readSettings(d.db); err != nil {
+	t.settings, err = readSettings(d.db)
+	if err != nil {
 		return err
 	}
-	if t.rows, err = d.Rows(); err != nil {
+	t.rows, err = d.Rows()
+	if err != nil {
 		return err
 	}
-	if t.relations, err = d.readRelations(); err != nil {
+	t.relations, err = d.readRelations()
+	if err != nil {
 		return err
 	}
 	d.frozen = t
@@ -89,10 +93,12 @@ func (t *template) prepareRefills(db *sql.DB) (err error) {
 	if err != nil {
 		return err
 	}
-	if t.hasTriggers, err = column[int64](db, "SELECT DISTINCT tgrelid FROM pg_trigger WHERE NOT tgisinternal"); err != nil {
+	t.hasTriggers, err = column[int64](db, "SELECT DISTINCT tgrelid FROM pg_trigger WHERE NOT tgisinternal")
+	if err != nil {
 		return err
 	}
-	if t.lastValues, err = readLastValues(db); err != nil {
+	t.lastValues, err = readLastValues(db)
+	if err != nil {
 		return err
 	}
 	return eachRow(db, "SELECT conrelid, confrelid FROM pg_constraint WHERE contype = 'f' AND conparentid = 0", func(rows *sql.Rows) error {
@@ -106,7 +112,8 @@ func (t *template) prepareRefills(db *sql.DB) (err error) {
 // readLastValues has no value for a sequence that was never used.
 func readLastValues(db querier) (map[int64]sql.NullInt64, error) {
 	values := map[int64]sql.NullInt64{}
-	return values, eachRow(db, "SELECT seqrelid, pg_sequence_last_value(seqrelid) FROM pg_sequence WHERE has_sequence_privilege(seqrelid, 'USAGE')", func(rows *sql.Rows) error {
+	const query = "SELECT seqrelid, pg_sequence_last_value(seqrelid) FROM pg_sequence WHERE has_sequence_privilege(seqrelid, 'USAGE')"
+	return values, eachRow(db, query, func(rows *sql.Rows) error {
 		oid, last := int64(0), sql.NullInt64{}
 		err := rows.Scan(&oid, &last)
 		values[oid] = last
@@ -122,7 +129,8 @@ func (d *database) Copy() (_ op.Store, err error) {
 			return nil, err
 		}
 	}
-	c.origin, c.routines = t, t.routines
+	c.origin = t
+	c.routines = t.routines
 	if err := d.server.admin.QueryRow("SELECT txid_snapshot_xmax(txid_current_snapshot()) - 1").Scan(&c.base); err != nil {
 		c.dropLater()
 		return nil, err
@@ -224,17 +232,23 @@ func (t *template) withReferrers(stale []relation) []relation {
 // refillTables inserts all rows in one statement, at whose end the foreign keys hold.
 func (t *template) refillTables(tx *sql.Tx, stale []relation) error {
 	var names, inserts []string
-	disable, enable, rows := "", "", 0
+	var disable, enable string
+	rows := 0
 	for i, r := range stale {
 		array, canRefill := t.arrays[r.oid] // a catalog has none
-		if rows += r.count; !canRefill || rows > maxRefillRows {
+		rows += r.count
+		if !canRefill || rows > maxRefillRows {
 			return errNoRefill
 		}
-		if names = append(names, r.name); array != "" {
-			inserts = append(inserts, fmt.Sprintf("insert%d AS (INSERT INTO %s (%s) OVERRIDING SYSTEM VALUE SELECT %[3]s FROM unnest(%[4]s::%[2]s[]))", i, r.name, r.columns, pq.QuoteLiteral(array)))
+		names = append(names, r.name)
+		if array != "" {
+			inserts = append(inserts, fmt.Sprintf(
+				"insert%d AS (INSERT INTO %s (%s) OVERRIDING SYSTEM VALUE SELECT %[3]s FROM unnest(%[4]s::%[2]s[]))",
+				i, r.name, r.columns, pq.QuoteLiteral(array)))
 		}
 		if slices.Contains(t.hasTriggers, r.oid) {
-			disable, enable = disable+"ALTER TABLE "+r.name+" DISABLE TRIGGER USER;", enable+"ALTER TABLE "+r.name+" ENABLE TRIGGER USER;"
+			disable += "ALTER TABLE " + r.name + " DISABLE TRIGGER USER;"
+			enable += "ALTER TABLE " + r.name + " ENABLE TRIGGER USER;"
 		}
 	}
 	if names == nil {

@@ -31,7 +31,8 @@ func New(parent, kind string) (*Dir, error) {
 		return nil, err
 	}
 	d := &Dir{Path: path}
-	if d.Lock, err = lock(path); err == nil {
+	d.Lock, err = lock(path)
+	if err == nil {
 		err = os.WriteFile(filepath.Join(path, marker), nil, 0o600)
 	}
 	if err != nil {
@@ -60,7 +61,8 @@ var ownName = regexp.MustCompile(`^deliverytest-[a-z]+-\d+$`)
 func Sweep(parent string) {
 	entries, _ := os.ReadDir(parent)
 	for _, e := range entries {
-		if path := filepath.Join(parent, e.Name()); e.IsDir() && ownName.MatchString(e.Name()) && hasBeenLocked(path) && !isLocked(path) {
+		path := filepath.Join(parent, e.Name())
+		if e.IsDir() && ownName.MatchString(e.Name()) && hasBeenLocked(path) && !isLocked(path) {
 			os.RemoveAll(path)
 		}
 	}

@@ -14,7 +14,8 @@ func TestSweep(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if t.Cleanup(func() { d.Remove() }); isKilled {
+		t.Cleanup(func() { d.Remove() })
+		if isKilled {
 			d.Lock.Close()
 		}
 		return d.Path

@@ -115,7 +115,8 @@ func (x *Index) Locate(text string) string {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	for dir, isRead := range x.modules {
-		if x.modules[dir] = true; !isRead {
+		if !isRead {
+			x.modules[dir] = true
 			x.read(dir)
 		}
 	}

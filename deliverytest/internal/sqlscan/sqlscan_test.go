@@ -114,7 +114,10 @@ func checkTokens(t *testing.T, sql string, tokens Tokens) {
 		}
 		return strings.Join(texts, separator)
 	}
-	if all, statements, lines := tokens.String(), join(tokens.Statements(), ";"), join(tokens.Lines(), ""); all != sql || statements != sql || lines != sql {
+	all := tokens.String()
+	statements := join(tokens.Statements(), ";")
+	lines := join(tokens.Lines(), "")
+	if all != sql || statements != sql || lines != sql {
 		t.Errorf("the tokens add up to %q, the statements to %q, and the lines to %q", all, statements, lines)
 	}
 }
