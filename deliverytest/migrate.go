@@ -12,15 +12,18 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/migration"
 )
 
-// Migrate returns a Setup that applies the migrations in a folder, and then runs the given
-// statements, such as those that insert rows. path is relative to the test, and may also name one file.
+// Migrate returns a Setup function that applies the migrations in a folder, and then runs the given
+// statements, for example to insert rows. path is relative to the test's package, and may also name
+// a single file.
 //
 //	Setup: deliverytest.Migrate("../migrations", `INSERT INTO wallets VALUES ('ann', 0)`),
 //
-// It takes the files named *.sql in the order of their numbers, and leaves out what migrates down
-// in the forms of golang-migrate, goose, dbmate, sql-migrate, tern and Flyway. In a folder of the
-// first two, it passes over the names that they do. It writes no table of versions,
-// so leave the schema to a program that applies its migrations as it starts.
+// Migrate applies the files named *.sql in the order of their version numbers. It leaves out the
+// down migrations of golang-migrate, goose, dbmate, sql-migrate, tern and Flyway. In a folder for
+// golang-migrate or goose, it also skips the files whose names that tool would skip.
+//
+// Migrate does not write a table of applied versions. So if a program applies its own migrations
+// when it starts, let the program create the schema.
 func Migrate(path string, statements ...string) func(db *sql.DB, url string) error {
 	return func(db *sql.DB, url string) error {
 		absolute := filepath.Join(packageDir, path)
@@ -44,14 +47,15 @@ func Migrate(path string, statements ...string) func(db *sql.DB, url string) err
 	}
 }
 
-// apply uses a connection only for f, since a dump may change the settings of its session.
+// apply runs the statements of one migration file on one connection, and then discards the
+// connection, because a file such as a database dump may change the session's settings.
 func apply(db *sql.DB, f migration.File) error {
 	ctx := context.Background()
 	conn, err := db.Conn(ctx)
 	if err != nil {
 		return err
 	}
-	defer conn.Raw(func(any) error { return driver.ErrBadConn }) // closes it
+	defer conn.Raw(func(any) error { return driver.ErrBadConn }) // makes the pool close the connection
 	for _, statement := range f.Statements {
 		if _, err := conn.ExecContext(ctx, statement); err != nil {
 			return err

@@ -7,7 +7,9 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest"
 )
 
-// The inbox works only with the index of the second migration, which cannot be made in a transaction. The first changes its session.
+// TestMigrate checks that Migrate applies both files in testdata/migrations. The first file changes
+// the settings of its session. The second file creates the unique index that the handler needs for
+// deduplication, and cannot run inside a transaction.
 func TestMigrate(t *testing.T) {
 	deliverytest.Service[string]{
 		Setup: deliverytest.Migrate("testdata/migrations", `INSERT INTO inbox VALUES ('m0')`),

@@ -11,21 +11,28 @@ import (
 	"time"
 )
 
-// A census holds what information_schema has said about all transactions.
+// A census is the list of the sessions that wait for a row lock, as last read from the table
+// information_schema.innodb_trx.
 //
-// The server answers from a cache until nobody has asked for a while. So all tests take turns under
-// one lock, and each looks for its own query in the answer, which shows that to be fresh.
+// The server serves that table from a cache, which it refreshes only if nobody has read the table
+// for 100 ms. So all tests take turns under one named lock, and each test looks for its own query
+// in the result, which proves that the result is fresh.
 type census struct {
+	// mu guards the fields below, and is held while the table is read.
 	mu sync.Mutex
-	// taken is a time before the latest fresh answer, and waiting holds the sessions that wait for a lock in that.
-	taken   time.Time
+	// taken is the time just before the latest query that gave a fresh result.
+	taken time.Time
+	// waiting holds the IDs of the sessions that waited for a lock in the latest fresh result.
 	waiting []string
 }
 
-// cacheLife is a little longer than that while.
+// cacheLife is a little longer than the 100 ms without a reader after which the server refreshes
+// its cache of information_schema.innodb_trx.
 const cacheLife = 105 * time.Millisecond
 
-// showsWait reports whether a session waits at some time during the call. It returns false if another client keeps the cache alive.
+// showsWait reports whether the session with the given ID waits for a row lock at some moment
+// during the call. It returns false if it gets no fresh data, because another client keeps the
+// server's cache from expiring.
 func (c *census) showsWait(db *sql.DB, id sessionID) (_ bool, err error) {
 	asked := time.Now()
 	c.mu.Lock()
@@ -36,6 +43,8 @@ func (c *census) showsWait(db *sql.DB, id sessionID) (_ bool, err error) {
 	return !c.taken.Before(asked) && slices.Contains(c.waiting, fmt.Sprint(id)), err
 }
 
+// take updates c from the server. If the first read gives cached data, take waits for the cache to
+// expire and reads once more. The caller must hold c.mu.
 func (c *census) take(db *sql.DB) (err error) {
 	ctx := context.Background()
 	conn, err := db.Conn(ctx)
@@ -59,7 +68,8 @@ func (c *census) take(db *sql.DB) (err error) {
 	return err
 }
 
-// read needs a session with an open transaction.
+// read queries information_schema.innodb_trx once, and updates c if the result is fresh. conn must
+// have an open transaction, so that a fresh result lists this very query.
 func (c *census) read(conn *sql.Conn) (isFresh bool, err error) {
 	now := time.Now()
 	mark := fmt.Sprintf("/* %d */", now.UnixNano())

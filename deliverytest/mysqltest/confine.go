@@ -13,21 +13,27 @@ import (
 
 // This file keeps the statements of a service within the database of its run.
 //
-// It guards against a migration or a setting that was meant for another server. It does not see into a string that PREPARE runs.
+// It guards against accidents, such as a migration or a setting that was meant for another server.
+// It does not look into a string that PREPARE runs.
 
-// aliases holds the names that a service has given its database. They all stand for the run's.
+// aliases holds the names by which a service calls its database, such as "shop". The proxy treats
+// each of these names as the name of the run's database.
 type aliases struct {
+	// all lists the names from CREATE DATABASE, from USE and from logins.
 	all []string
-	// used is the one in USE.
+	// used is the name that the service has given in a USE statement, or "".
 	used string
 }
 
+// currentAliases returns the names that the service has used for the database d so far.
 func (d *database) currentAliases() aliases {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.aliases
 }
 
+// addAlias records that the service calls the database d by the given name. It ignores the name of
+// a system database.
 func (d *database) addAlias(name string) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -36,19 +42,24 @@ func (d *database) addAlias(name string) {
 	}
 }
 
+// isOwn reports whether name is the real name of the database d, or one of its aliases.
 func (d *database) isOwn(name string) bool {
 	return name == d.name || slices.Contains(d.currentAliases().all, name)
 }
 
+// isSystem reports whether name is the name of one of the server's built-in databases.
 func isSystem(name string) bool {
 	return slices.Contains([]string{"information_schema", "performance_schema", "mysql", "sys"}, strings.ToLower(name))
 }
 
+// notAllowed returns the error for a statement that would affect more than the run's database. what
+// describes the statement, such as "SET GLOBAL".
 func notAllowed(what string) error {
 	return fmt.Errorf("%s is not allowed, since a test may use only the database that it is given", what)
 }
 
-// confine changes s so that it stays within d, or says why it cannot.
+// confine rewrites the request s in place, so that it affects only the database d. It returns an
+// error for the client if the request cannot be rewritten in that way.
 func (d *database) confine(s script) error {
 	for _, p := range s.parts() {
 		if err := d.confineStatement(p); err != nil {
@@ -61,9 +72,12 @@ func (d *database) confine(s script) error {
 	return nil
 }
 
+// confineStatement handles a statement that is about a database, a user or the whole server. It
+// redirects the statement to d, turns it into a no-op, or returns an error. It leaves any other
+// statement as it is.
 func (d *database) confineStatement(p part) error {
 	verb, object := p.verb(), p.at(1)
-	if object.Is("OR") { // REPLACE
+	if object.Is("OR") { // CREATE OR REPLACE
 		object = p.at(3)
 	}
 	isDefinition := verb == "CREATE" || verb == "ALTER" || verb == "DROP" || verb == "RENAME"
@@ -75,7 +89,7 @@ func (d *database) confineStatement(p part) error {
 	case isDefinition && object.Is("USER", "ROLE"), verb == "GRANT", verb == "REVOKE",
 		verb == "FLUSH" && object.Is("PRIVILEGES"),
 		verb == "SET" && (object.Is("PASSWORD", "DEFAULT") || object.Is("ROLE") && !p.at(2).Is("=", ":")):
-		p.disable() // the proxy logs in for any user
+		p.disable() // users and privileges do not matter, since the proxy logs in with the test's user
 	case isDefinition && object.Is("TABLESPACE", "UNDO", "LOGFILE", "SERVER", "INSTANCE", "RESOURCE", "SPATIAL") && !p.has("INDEX"),
 		(verb == "START" || verb == "STOP") && !object.Is("TRANSACTION"), verb == "LOCK" && object.Is("INSTANCE"),
 		slices.Contains([]string{"FLUSH", "RESET", "PURGE", "CHANGE", "INSTALL", "UNINSTALL", "SHUTDOWN", "RESTART", "CLONE", "XA"}, verb) && !object.Is(":"):
@@ -93,7 +107,8 @@ func (d *database) confineStatement(p part) error {
 	return nil
 }
 
-// setsGlobal reports whether p assigns to a variable of the whole server.
+// setsGlobal reports whether the SET statement p assigns to a global variable, which all clients of
+// the server share.
 func setsGlobal(p part) bool {
 	for i, t := range p {
 		isScope := t.Is("GLOBAL", "PERSIST", "PERSIST_ONLY") && p.at(i+1).Name() != "" && !p.at(i+1).Is("FROM")
@@ -105,12 +120,15 @@ func setsGlobal(p part) bool {
 	return false
 }
 
-// disable makes p do nothing.
+// disable replaces the statement p by "DO 0", which does nothing.
 func (p part) disable() {
 	p.erase()
 	*p[0] = keywords("DO 0")
 }
 
+// confineUse rewrites the USE statement p to select the database d, and records the original name
+// as an alias of d. It returns an error for a system database, or if the service has already
+// selected a database with another name.
 func (d *database) confineUse(p part) error {
 	name := p.at(1).Name()
 	if name == "" || name == d.name {
@@ -129,7 +147,10 @@ func (d *database) confineUse(p part) error {
 	return nil
 }
 
-// confineDatabase deals with a statement about a database, in which rest follows that word.
+// confineDatabase handles a CREATE, ALTER or DROP DATABASE statement p. rest holds the tokens of p
+// after the word DATABASE. Options such as a collation are applied to d. A statement that has
+// nothing to apply becomes a no-op, and a statement that would lose tables or affect another
+// database gets an error.
 func (d *database) confineDatabase(p, rest part) error {
 	for rest.at(0).Is("IF", "NOT", "EXISTS") {
 		rest = rest[1:]
@@ -152,7 +173,7 @@ func (d *database) confineDatabase(p, rest part) error {
 	case verb == "CREATE" && (!isEmpty || len(options) == 0):
 		d.addAlias(name)
 		p.disable()
-	default: // the collation decides which keys are equal
+	default: // apply the options, since the collation decides which keys count as equal
 		d.addAlias(name)
 		p[:len(p)-len(options)].erase()
 		*p[0] = keywords("ALTER DATABASE " + d.name)
@@ -160,7 +181,9 @@ func (d *database) confineDatabase(p, rest part) error {
 	return nil
 }
 
-// confineNames removes the name of d from before those of its objects, and refuses that of another database.
+// confineNames removes the qualifier from each name such as shop.orders in the statement p, if the
+// qualifier stands for the database d. It returns an error if p names another database, unless that
+// is a system database and p does not write to the database mysql.
 func (d *database) confineNames(p part) error {
 	isRead := slices.Contains(readVerbs, p.verb()) && !p.writesItself()
 	for _, i := range p.qualifiers(d.name) {
@@ -174,11 +197,18 @@ func (d *database) confineNames(p part) error {
 	return nil
 }
 
-// qualifiers returns the index of each name of a database that a dot follows. own is known to be one.
-// Another is told from the name of a table, as in orders.id, by where it stands.
+// qualifiers returns the index of each token in p that names a database before a dot, as shop does
+// in shop.orders. The name own always counts as a database. For any other name, its position in the
+// statement decides whether it is a database or a table, as in orders.id.
 func (p part) qualifiers(own string) (indexes []int) {
-	// A clause is what is known within one pair of parentheses.
-	type clause struct{ listsTables, isFunction bool }
+	// A clause is the state of the scan inside one pair of parentheses.
+	type clause struct {
+		// listsTables is true inside a list of tables, such as the list after FROM.
+		listsTables bool
+		// isFunction is true in the arguments of a function such as EXTRACT, where FROM introduces
+		// a value.
+		isFunction bool
+	}
 	open := []clause{{}}
 	awaitsOn := p.at(0).Is("CREATE", "DROP") && p.has("INDEX", "TRIGGER") && !p.has("TABLE", "VIEW")
 	for i, t := range p {
@@ -194,7 +224,7 @@ func (p part) qualifiers(own string) (indexes []int) {
 		}
 		awaitsOn = awaitsOn && !before.Is("ON")
 		switch {
-		case before.Is("."): // a keyword is then a name
+		case before.Is("."): // after a dot, even a keyword is a name
 		case t.Is("("):
 			open = append(open, clause{isFunction: before.Is("EXTRACT", "TRIM", "SUBSTRING", "SUBSTR", "MID")})
 		case t.Is(")") && len(open) > 1:
@@ -208,11 +238,14 @@ func (p part) qualifiers(own string) (indexes []int) {
 	return indexes
 }
 
-// withOwnLocks returns the text of s with other names for its locks, since all databases of a server share those.
-// The name of the database is not written out in them, as a routine may be copied.
+// withOwnLocks returns the SQL of s with the lock name in each call such as GET_LOCK replaced by a
+// hash of the database's name and the lock name. All databases of a server share the named locks,
+// so parallel runs would otherwise block each other. The new SQL calls DATABASE() rather than
+// spelling out the database's name, because it may be part of a routine that is copied to other
+// databases.
 func withOwnLocks(s script, f flavor) string {
 	before, after := "(SHA2(CONCAT(DATABASE(), ':', LOWER(", ")), 256)"
-	if f == mariaDB { // it heeds their case
+	if f == mariaDB { // MariaDB's lock names are case-sensitive
 		before = "(SHA2(CONCAT(DATABASE(), ':', ("
 	}
 	replaced := map[*sqlscan.Token]string{}
@@ -233,7 +266,8 @@ func withOwnLocks(s script, f flavor) string {
 	return b.String()
 }
 
-// endOfArgument returns the comma or parenthesis after the one that starts at an index, or nil.
+// endOfArgument returns the comma or closing parenthesis that ends the function argument which
+// starts at the index from. It returns nil if the argument does not end.
 func (p part) endOfArgument(from int) *sqlscan.Token {
 	depth := 0
 	for _, t := range p[from:] {

@@ -7,7 +7,8 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/sqlscan"
 )
 
-// confined returns what the server gets for sql, in a database with the name own that has the given tables.
+// confined returns the SQL that the server gets when a client sends sql, on one line. The run's
+// database is named own, and has the given tables.
 func confined(sql string, tables ...table) (string, error) {
 	d := &database{name: "own", layout: &layout{tables: tables}}
 	s := scan(sql, sqlscan.BackslashEscapes)

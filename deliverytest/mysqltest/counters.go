@@ -2,12 +2,16 @@ package mysqltest
 
 import "fmt"
 
-// This file sets the values that AUTO_INCREMENT generates.
+// This file sets the AUTO_INCREMENT counters of tables, so that generated IDs can be recognized in
+// the final state.
 
-// rangeSize is the number of values that each table has for itself.
+// rangeSize is the number of AUTO_INCREMENT values that are reserved for each table, so that no two
+// tables generate the same ID.
 const rangeSize = 1000
 
-// spread gives each counter a range of its own, far from small numbers. A generated number then tells which column it came from.
+// spread returns the counters c advanced so that each table generates its IDs in a range of its
+// own, far from small numbers. A generated ID in the final state then shows which table it came
+// from.
 func (c counters) spread(tables []table) counters {
 	var highest uint64
 	for _, next := range c {
@@ -26,10 +30,12 @@ func (c counters) spread(tables []table) counters {
 	return spread
 }
 
-// lastRange returns the highest number after which the counter of t has room for a range.
+// lastRange returns the highest ID after which the AUTO_INCREMENT column of t still has room for
+// [rangeSize] values. It returns 0 if the column's type is too small for that.
 func lastRange(t table) uint64 { return max(t.maxCounter(), rangeSize) - rangeSize }
 
-// OffsetSequences advances each counter within its range.
+// OffsetSequences advances each AUTO_INCREMENT counter by half of its table's range, so that this
+// copy generates other IDs than the other copies do.
 func (d *database) OffsetSequences() error {
 	l, err := d.currentLayout()
 	if err != nil {

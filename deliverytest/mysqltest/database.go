@@ -11,27 +11,39 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/testdb"
 )
 
-// A database is one that the test has created, as one run uses it. It is a [op.Store].
+// A database is a MySQL database that the test has created: either the template that Setup fills,
+// or the copy of the template that one run uses. It implements [op.Store].
 type database struct {
+	// server is the server that holds the database.
 	server *server
-	name   string
-	// user is the one in its URL. Unlike name, no earlier run has had it.
+	// name is the database's generated name, which needs no quotes in SQL.
+	name string
+	// user is the user name in the DSN that the run's processes get. A refilled copy keeps its name
+	// but gets a new user, so the proxy can recognize a client of an earlier run.
 	user string
-	// origin is set for a copy, and frozen for a template.
-	origin, frozen *template
-
+	// origin is the template from which the database was copied, or nil if the database is not a
+	// copy.
+	origin *template
+	// frozen is set by Freeze, which turns the database into a template. It is nil before then.
+	frozen *template
+	// sessions holds the open client connections of all proxies for the database.
 	sessions testdb.Sessions[*session]
 
-	mu      sync.Mutex
+	// mu guards the fields below.
+	mu sync.Mutex
+	// aliases holds the names by which the service calls the database.
 	aliases aliases
-	// layout is nil if it must be read again. revision counts the statements that may have changed it.
-	layout   *layout
+	// layout caches the database's tables and routines. It is nil if they must be read again.
+	layout *layout
+	// revision counts the requests that may have changed the schema.
 	revision int
-	// touched holds, in lower case, each name in a statement that may have written.
+	// touched has a key, in lower case, for each name in a statement that may have written to a
+	// table.
 	touched map[string]bool
 }
 
-// create makes an empty database. options follow its name in CREATE DATABASE.
+// create creates an empty database. options is the text after the name in CREATE DATABASE, such as
+// "COLLATE utf8mb4_bin", and may be empty.
 func (s *server) create(options string) (*database, error) {
 	d := s.newDatabase(s.databases.NewName())
 	if _, err := s.admin.Exec("CREATE DATABASE " + d.name + " " + options); hasCode(err, errNoAccess) {
@@ -42,10 +54,15 @@ func (s *server) create(options string) (*database, error) {
 	return d, nil
 }
 
+// newDatabase returns the state for a new use of the named database, with a new user name. It does
+// not create the database on the server.
 func (s *server) newDatabase(name string) *database {
 	return &database{server: s, name: name, user: s.databases.NewName(), touched: map[string]bool{}}
 }
 
+// Close ends the use of d. A copy without open sessions goes back to its template, which may refill
+// it for another run. Any other database is dropped in the background. Closing a template also
+// drops the copies that it has kept.
 func (d *database) Close() error {
 	if d.frozen != nil {
 		for _, c := range d.frozen.used.Close() {
@@ -58,7 +75,8 @@ func (d *database) Close() error {
 	return nil
 }
 
-// touch records that the tables with the given names may have been written.
+// touch records that the tables with the given names may have been written to, so that a refill
+// creates these tables again.
 func (d *database) touch(names ...string) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -67,7 +85,7 @@ func (d *database) touch(names ...string) {
 	}
 }
 
-// connected returns the sessions that the server has in d.
+// connected returns the IDs of all sessions on the server whose default database is d.
 func (d *database) connected() (ids []sessionID, err error) {
 	found, err := texts(d.server.admin, "SELECT id FROM information_schema.processlist WHERE db = ?", d.name)
 	for _, row := range found {
@@ -77,6 +95,7 @@ func (d *database) connected() (ids []sessionID, err error) {
 	return ids, err
 }
 
+// IsBypassed reports whether a client is connected to d without going through a proxy.
 func (d *database) IsBypassed() (bool, error) {
 	ids, err := d.connected()
 	return slices.ContainsFunc(ids, func(id sessionID) bool {
@@ -85,16 +104,19 @@ func (d *database) IsBypassed() (bool, error) {
 	}), err
 }
 
-// kill ends a session in d, and waits for a while until it is gone.
+// kill terminates the session with the given ID in the database d, and waits up to [cleanupTimeout]
+// until the server no longer lists the session.
 func (d *database) kill(id sessionID) {
 	for began := time.Now(); time.Since(began) < cleanupTimeout; time.Sleep(5 * time.Millisecond) {
 		if ids, _ := d.connected(); !slices.Contains(ids, id) {
 			return
 		}
-		d.server.admin.Exec(fmt.Sprint("KILL ", id)) // it may have ended meanwhile
+		d.server.admin.Exec(fmt.Sprint("KILL ", id)) // this fails if the session has just ended
 	}
 }
 
+// MaxConnections returns the number of connections that the server allows the test's user, for all
+// databases together.
 func (d *database) MaxConnections() (int, error) {
 	var all, ofUser int
 	err := d.server.admin.QueryRow("SELECT @@max_connections, @@max_user_connections").Scan(&all, &ofUser)

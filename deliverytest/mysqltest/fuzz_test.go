@@ -15,7 +15,8 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/sqlscan"
 )
 
-// decisions returns everything that the proxy concludes from the text of a request, apart from the text for the trace.
+// decisions returns everything that the proxy concludes from the text of a request, apart from the
+// text for the trace.
 func decisions(sql string) string {
 	o, parts := describe(sql), scan(sql, sqlscan.BackslashEscapes).parts()
 	effect := effectOf(parts, func() []routine { return []routine{{kind: "FUNCTION", name: "credit"}} })
@@ -48,7 +49,8 @@ func FuzzQuotedContent(f *testing.F) {
 	})
 }
 
-// FuzzConfine checks that a request which passes the guard neither selects nor drops another database.
+// FuzzConfine checks that a request which passes the guard neither selects nor drops another
+// database.
 func FuzzConfine(f *testing.F) {
 	seeds := []string{
 		"DROP DATABASE IF EXISTS app; CREATE OR REPLACE SCHEMA `app` COLLATE a; USE app", "ALTER DATABASE CHARACTER SET latin1",

@@ -13,10 +13,13 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/temporary"
 )
 
-// started holds a function for each program, which returns the DSN of its temporary server.
+// started maps the path of each server program to a function that starts its temporary server once,
+// and returns the server's DSN.
 var started sync.Map
 
-// onEachServer runs a test on the named server, or else on each kind that is installed.
+// onEachServer runs test on the server that DELIVERYTEST_MYSQL names. If that variable is not set,
+// it runs test on a temporary MySQL server and on a temporary MariaDB server, as far as they are
+// installed.
 func onEachServer(t *testing.T, test func(*testing.T, *op.Database)) {
 	if testing.Short() {
 		t.Skip("it needs a server")
@@ -45,6 +48,7 @@ func onEachServer(t *testing.T, test func(*testing.T, *op.Database)) {
 	}
 }
 
+// check ends the test if err is not nil.
 func check(t *testing.T, err error) {
 	t.Helper()
 	if err != nil {
@@ -52,7 +56,8 @@ func check(t *testing.T, err error) {
 	}
 }
 
-// newDatabase returns one in which schema has run.
+// newDatabase creates a database that is dropped when the test ends, and runs the SQL in schema on
+// it.
 func newDatabase(t *testing.T, backend *op.Database, schema string) *database {
 	t.Helper()
 	opened, err := backend.Open()
@@ -62,7 +67,7 @@ func newDatabase(t *testing.T, backend *op.Database, schema string) *database {
 	return opened.(*database)
 }
 
-// use runs sql in a process that then ends.
+// use runs sql on the database d through a new proxy, and then closes the proxy's connections.
 func use(t *testing.T, d *database, sql string) {
 	t.Helper()
 	p := attach(t, d)
@@ -71,20 +76,30 @@ func use(t *testing.T, d *database, sql string) {
 	check(t, err)
 }
 
-// A process is a client of a proxy, and its gate.
+// A process plays a process under test. It has a connection pool that goes through a proxy, and is
+// also the [op.Gate] of that proxy, which records what the proxy reports.
 type process struct {
-	t    *testing.T
+	// t is the running test.
+	t *testing.T
+	// link accepts the pool's connections, and passes them to the proxy.
 	link *op.Link
-	db   *sql.DB
+	// db is the connection pool.
+	db *sql.DB
 
+	// mu guards the fields below.
 	mu sync.Mutex
-	// decide, if set, gives the verdicts on statements.
-	decide     func(op.Operation) (op.Verdict, op.After)
+	// decide gives the verdict on the next statement, and is then cleared. While it is nil,
+	// statements pass.
+	decide func(op.Operation) (op.Verdict, op.After)
+	// operations holds the statements that the proxy has reported, in order.
 	operations []op.Operation
-	responses  []op.Response
-	refusals   []string
+	// responses holds the responses to the statements, in the order of their arrival.
+	responses []op.Response
+	// refusals holds the argument of each call of Refuse.
+	refusals []string
 }
 
+// attach returns a process that is connected to d through a new proxy, until the test ends.
 func attach(t *testing.T, d *database) (p *process) {
 	t.Helper()
 	p = &process{t: t}
@@ -97,8 +112,10 @@ func attach(t *testing.T, d *database) (p *process) {
 	return p
 }
 
+// url returns the DSN of the process's proxy.
 func (p *process) url() string { return urlOf(p.link.Client, p.link.Addr()) }
 
+// end cuts the process's connections, as a crash does, and waits until the server has rolled back.
 func (p *process) end() {
 	p.link.Cut()
 	p.link.Wait()
@@ -106,7 +123,8 @@ func (p *process) end() {
 	p.db.Close()
 }
 
-// session returns a connection that has run the given statements.
+// session takes a connection from the process's pool, runs the given statements on it, and returns
+// the connection.
 func (p *process) session(statements ...string) *sql.Conn {
 	p.t.Helper()
 	conn, err := p.db.Conn(context.Background())
@@ -117,19 +135,21 @@ func (p *process) session(statements ...string) *sql.Conn {
 	return conn
 }
 
+// run executes sql on conn, and discards the result.
 func run(conn *sql.Conn, sql string, args ...any) error {
 	_, err := conn.ExecContext(context.Background(), sql, args...)
 	return err
 }
 
-// once gives a verdict on the next statement.
+// once sets the verdict for the next statement, and the function that gives the verdict on that
+// statement's response.
 func (p *process) once(verdict op.Verdict, after op.After) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.decide = func(op.Operation) (op.Verdict, op.After) { return verdict, after }
 }
 
-// last returns the latest statement, and the latest answer to one.
+// last returns the latest statement and the latest response that the proxy has reported.
 func (p *process) last() (o op.Operation, response op.Response) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -171,6 +191,7 @@ func (p *process) Refuse(why string) {
 	p.refusals = append(p.refusals, why)
 }
 
+// rowsOf returns the rows of all tables in d, and ends the test if they cannot be read.
 func rowsOf(t *testing.T, d *database) map[string][]string {
 	t.Helper()
 	rows, err := d.Rows()

@@ -8,41 +8,69 @@ import (
 	"strings"
 )
 
-// This file reads which tables and routines a database has. That is slow, so it is kept until a statement may have changed it.
+// This file reads which tables, views, routines and triggers a database has. Reading them is slow,
+// so the result is cached until a statement may have changed the schema.
 
-// A layout is never changed.
+// A layout lists the objects in a database's schema. It is not modified after it has been read.
 type layout struct {
-	// tables and views are in the order of their names.
-	tables   []table
-	views    []string
+	// tables holds the tables, sorted by name.
+	tables []table
+	// views holds the names of the views, sorted.
+	views []string
+	// routines holds the stored functions and procedures.
 	routines []routine
-	// triggers are in the order in which they fire.
+	// triggers holds the triggers, in the order in which they fire.
 	triggers []trigger
 }
 
+// A table describes one table of the service.
 type table struct {
-	name    string
+	// name is the table's name, without quotes.
+	name string
+	// columns holds the table's columns, in the order of their definition.
 	columns []column
 }
 
+// A column describes one column of a table.
 type column struct {
+	// name is the column's name, without quotes.
 	name string
-	// dataType is such as "bigint", and fullType such as "bigint(20) unsigned".
-	dataType, fullType string
-	// precision is the number of digits that a time has after its second.
+	// dataType is the bare name of the column's type, in lower case, such as "bigint".
+	dataType string
+	// fullType is the column's type with its size and attributes, such as "bigint(20) unsigned".
+	fullType string
+	// precision is the number of digits for fractions of a second, if the column holds times.
 	precision int
-	// followsUpdates is set for one with ON UPDATE CURRENT_TIMESTAMP.
-	isGenerated, isCounter, followsUpdates bool
+	// isGenerated is true if the server computes the column from other columns.
+	isGenerated bool
+	// isCounter is true if the column has AUTO_INCREMENT.
+	isCounter bool
+	// followsUpdates is true if the column has ON UPDATE CURRENT_TIMESTAMP.
+	followsUpdates bool
 }
 
-// A routine is a stored FUNCTION or PROCEDURE.
+// A routine describes a stored function or procedure.
 type routine struct {
-	kind, name string
-	mayCommit  bool
+	// kind is "FUNCTION" or "PROCEDURE".
+	kind string
+	// name is the routine's name, without quotes.
+	name string
+	// mayCommit is true if the routine's body may begin or end a transaction.
+	mayCommit bool
 }
 
-type trigger struct{ name, table, event string }
+// A trigger describes one trigger on a table.
+type trigger struct {
+	// name is the trigger's name, without quotes.
+	name string
+	// table is the name of the table that the trigger belongs to.
+	table string
+	// event is the kind of statement that fires the trigger: "INSERT", "UPDATE" or "DELETE".
+	event string
+}
 
+// currentLayout returns the cached layout of d, or reads the layout from the server if the schema
+// may have changed.
 func (d *database) currentLayout() (*layout, error) {
 	d.mu.Lock()
 	l, revision := d.layout, d.revision
@@ -59,7 +87,8 @@ func (d *database) currentLayout() (*layout, error) {
 	return l, err
 }
 
-// forgetLayout is called after a statement that may have changed it.
+// forgetLayout discards the cached layout of d. It must be called after each request that may have
+// changed the schema.
 func (d *database) forgetLayout() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -67,6 +96,8 @@ func (d *database) forgetLayout() {
 	d.revision++
 }
 
+// readLayout reads the layout of d from information_schema. It fails if d has a MariaDB sequence,
+// which is not supported.
 func (d *database) readLayout() (*layout, error) {
 	var found [4][][]string
 	for i, query := range []string{
@@ -77,7 +108,7 @@ func (d *database) readLayout() (*layout, error) {
 	} {
 		var err error
 		found[i], err = texts(d.server.admin, query, d.name)
-		if err != nil && !hasCode(err, errUnknownTable) { // MariaDB may lack its table of routines
+		if err != nil && !hasCode(err, errUnknownTable) { // MariaDB may lack the system table mysql.proc
 			return nil, err
 		}
 	}
@@ -99,7 +130,7 @@ func (d *database) readLayout() (*layout, error) {
 			l.views = append(l.views, name)
 		case kind == "SEQUENCE":
 			return nil, fmt.Errorf("%s is a sequence, which is not supported; use AUTO_INCREMENT", name)
-		case len(columns[name]) > 0: // it has not been dropped meanwhile
+		case len(columns[name]) > 0: // a table without columns was dropped between the queries
 			l.tables = append(l.tables, table{name, columns[name]})
 		}
 	}
@@ -112,7 +143,8 @@ func (d *database) readLayout() (*layout, error) {
 	return l, nil
 }
 
-// names returns the quoted names of the columns that is selects, with commas.
+// names returns a comma-separated list of the quoted names of the columns of t for which the
+// function is returns true.
 func (t table) names(is func(column) bool) string {
 	var names []string
 	for _, c := range t.columns {
@@ -123,7 +155,8 @@ func (t table) names(is func(column) bool) string {
 	return strings.Join(names, ", ")
 }
 
-// maxCounter returns the largest value of the column with AUTO_INCREMENT, or 0 if there is none.
+// maxCounter returns the largest value that the AUTO_INCREMENT column of t can hold, or 0 if t has
+// no such column.
 func (t table) maxCounter() uint64 {
 	i := slices.IndexFunc(t.columns, func(c column) bool { return c.isCounter })
 	if i < 0 {

@@ -10,30 +10,41 @@ import (
 
 // This file finds out whether a session waits for a lock.
 //
-// No one source will do, since performance_schema is often off. So it asks these, in order:
+// No single source shows all waits, since performance_schema is often turned off. So the code asks
+// these sources, in order:
 //
-//   - The status of InnoDB, in which a wait for a row ends as the lock is granted.
-//   - The state of the session, for any other lock. That lasts until its thread has woken up.
-//   - A fresh [census], since the status of MySQL leaves out a transaction that has yet to write, or to lock for an update.
+//   - SHOW ENGINE INNODB STATUS shows a wait for a row lock, and stops showing it as soon as the
+//     lock is granted.
+//   - The session's state in the process list shows a wait for any other lock. The state lasts
+//     until the session's thread has woken up, which is a little after the lock is granted.
+//   - A fresh [census] is needed on MySQL, whose InnoDB status leaves out a transaction that has
+//     neither written nor locked a row for an update.
 
-// A sessionID is the number that the server has given a session.
+// A sessionID is the number by which the server identifies a connection, as CONNECTION_ID() returns
+// it.
 type sessionID uint32
 
 const (
-	// usualAnswer is the time in which most requests end. It is not worth asking about a younger one.
+	// usualResponseTime is the time within which most requests end. A request that is younger is
+	// assumed not to wait for a lock, which saves asking the server.
 	usualResponseTime = 2 * time.Millisecond
-	// slowAnswer is the same for a census, which takes longer.
+	// slowResponseTime is the age that a request must have before a slow [census] is taken to find
+	// out whether the request waits for a lock.
 	slowResponseTime = 30 * time.Millisecond
-	// wakingUp is the time that a thread gets to notice that it has its lock.
+	// wakeUpTime is the time that a server thread is given to notice that its lock has been
+	// granted, before its state is read again.
 	wakeUpTime = 5 * time.Millisecond
 )
 
-// waitingStates are those in which another session of the same database holds the lock.
+// waitingStates lists the states in the server's process list that mean that a session waits for a
+// lock which another session of the same database holds.
 var waitingStates = []string{
 	"User lock", "Waiting for table metadata lock", "Waiting for table level lock", "Waiting for schema metadata lock",
 	"Waiting for stored function metadata lock", "Waiting for stored procedure metadata lock", "Waiting for trigger metadata lock",
 }
 
+// IsBlocked reports whether the session's current request waits for a lock that another session
+// holds.
 func (s *session) IsBlocked() (bool, error) {
 	sent := s.sent.Load()
 	if sent == nil || time.Since(*sent) < usualResponseTime {
@@ -46,6 +57,8 @@ func (s *session) IsBlocked() (bool, error) {
 	return isBlocked && s.sent.Load() == sent, nil
 }
 
+// waitsForLock asks the server whether the session with the given ID waits for a lock. age is the
+// time since the session's current request was sent.
 func (s *server) waitsForLock(id sessionID, age time.Duration) (bool, error) {
 	status, err := s.innoDBStatus()
 	inInnoDB := activityIn(status, id)
@@ -63,24 +76,32 @@ func (s *server) waitsForLock(id sessionID, age time.Duration) (bool, error) {
 	}
 }
 
+// innoDBStatus returns the output of SHOW ENGINE INNODB STATUS, which needs the privilege PROCESS.
 func (s *server) innoDBStatus() (status string, err error) {
 	err = s.admin.QueryRow("SHOW ENGINE INNODB STATUS").Scan(new(string), new(string), &status)
 	return status, err
 }
 
-// An activity is what the status of InnoDB says about a session.
+// An activity is what the output of SHOW ENGINE INNODB STATUS says about one session.
 type activity int
 
 const (
+	// unlisted means that the status shows no transaction for the session.
 	unlisted activity = iota
+	// running means that the session has a transaction that does not wait for a lock.
 	running
+	// waiting means that the session's transaction waits for an InnoDB lock, such as a row lock.
 	waiting
 )
 
+// listed matches one transaction in the output of SHOW ENGINE INNODB STATUS. It captures "LOCK WAIT
+// " if the transaction waits for a lock, and the ID of the transaction's session.
 var listed = regexp.MustCompile(`\n(LOCK WAIT )?.*\n(?:MySQL|MariaDB) thread id (\d+),`)
 
+// activityIn returns what status, the output of SHOW ENGINE INNODB STATUS, says about the session
+// with the given ID.
 func activityIn(status string, id sessionID) activity {
-	_, present, _ := strings.Cut(status, "\nLIST OF TRANSACTIONS FOR EACH SESSION:") // the latest deadlock comes before it
+	_, present, _ := strings.Cut(status, "\nLIST OF TRANSACTIONS FOR EACH SESSION:") // skips the report on the latest deadlock, which lists past waits
 	for _, m := range listed.FindAllStringSubmatch(present, -1) {
 		switch {
 		case m[2] != fmt.Sprint(id):
@@ -93,6 +114,8 @@ func activityIn(status string, id sessionID) activity {
 	return unlisted
 }
 
+// isInWaitingState reports whether the server's process list shows that the session with the given
+// ID waits for a named lock, a table lock or a metadata lock.
 func (s *server) isInWaitingState(id sessionID) (bool, error) {
 	found, err := texts(s.admin, fmt.Sprint("SELECT state FROM information_schema.processlist WHERE id = ", id))
 	return len(found) > 0 && slices.Contains(waitingStates, found[0][0]), err

@@ -16,38 +16,57 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/testdb"
 )
 
-// This file begins a session.
+// This file handles the handshake at the start of a session.
 //
-// The proxy greets the client itself, and takes any password. It then lets the driver log in to the server, since that knows
-// each method of authentication. The server is told the capabilities of the client in place of those of the driver.
+// The proxy greets the client itself, and accepts any password. It then lets go-sql-driver/mysql
+// log in to the server, because that driver knows every authentication method. During that login,
+// the proxy replaces the driver's capability flags by the client's flags, so that the session
+// behaves as the client expects.
 
-// capabilities holds the flags that say what a client or a server can do.
+// capabilities holds the flags with which a client or a server announces the protocol features that
+// it supports.
 type capabilities uint32
 
 const (
-	canName         capabilities = 1 << 3 // it names a database as it connects
-	canProtocol41   capabilities = 1 << 9
-	canTLS          capabilities = 1 << 11
-	canLongAuthData capabilities = 1 << 21 // to a request for a password
+	// canName is CLIENT_CONNECT_WITH_DB: the client names a database when it logs in.
+	canName capabilities = 1 << 3
+	// canProtocol41 is CLIENT_PROTOCOL_41, the only version of the protocol that the proxy speaks.
+	canProtocol41 capabilities = 1 << 9
+	// canTLS is CLIENT_SSL: the server offers TLS, or the client asks for TLS.
+	canTLS capabilities = 1 << 11
+	// canLongAuthData is CLIENT_PLUGIN_AUTH_LENENC_CLIENT_DATA: the client's authentication data
+	// may be longer than 255 bytes.
+	canLongAuthData capabilities = 1 << 21
 
-	// ofSession are those that change what a session does: found rows, long flags, local files,
-	// ignored spaces, transactions, several statements, and several results of a text or a prepared statement.
+	// sessionCapabilities holds the flags that change how a session behaves after the login: found
+	// rows, long column flags, local files, ignored spaces, transactions, multiple statements, and
+	// multiple results for queries and for prepared statements.
 	sessionCapabilities capabilities = 1<<1 | 1<<2 | 1<<7 | 1<<8 | 1<<13 | 1<<16 | 1<<17 | 1<<18
-	// ofLogin are those for logging in. Without the first, MariaDB would have further ones.
+	// loginCapabilities holds the flags that matter only for logging in. It includes bit 0, without
+	// which MariaDB would negotiate its own further capabilities.
 	loginCapabilities = 1<<0 | canName | canProtocol41 | 1<<15 | 1<<19 | canLongAuthData
 )
 
-// A greeting is the first packet of a server.
+// A greeting is the initial handshake packet, which a server sends as soon as a client connects.
 type greeting struct {
-	// head has the version, the ID of the session and the start of the challenge, and tail the rest of that and its method.
-	head, tail   []byte
-	id           sessionID
+	// head holds the bytes before the capability flags: the versions, the session's ID, and the
+	// first part of the authentication challenge.
+	head []byte
+	// tail holds the rest of the authentication challenge, and the name of the authentication method.
+	tail []byte
+	// id is the ID that the server has given the session.
+	id sessionID
+	// capabilities holds the server's capability flags, limited to the flags that the proxy supports.
 	capabilities capabilities
-	// middle has the character set and the status.
-	middle        []byte
+	// middle holds the character set and the status, which lie between the two halves of the
+	// capability flags.
+	middle []byte
+	// challengeSize is the length of the whole authentication challenge.
 	challengeSize byte
 }
 
+// readGreeting reads a server's initial handshake packet. If the server sends an error instead,
+// such as "Too many connections", readGreeting returns that error.
 func readGreeting(from io.Reader) (g greeting, err error) {
 	p, err := readPacket(from)
 	if err != nil {
@@ -73,12 +92,14 @@ func readGreeting(from io.Reader) (g greeting, err error) {
 	return g, nil
 }
 
+// payload encodes g as the payload of a handshake packet.
 func (g greeting) payload() []byte {
 	flags := binary.LittleEndian.AppendUint32(nil, uint32(g.capabilities))
 	return slices.Concat(g.head, flags[:2], g.middle, flags[2:], []byte{g.challengeSize}, make([]byte, 10), g.tail)
 }
 
-// forClient returns g with a method that each client allows.
+// forClient returns the greeting that the proxy sends to a client: g with the authentication method
+// caching_sha2_password, which every client allows. The greeting offers TLS if takesTLS is true.
 func (g greeting) forClient(takesTLS bool) greeting {
 	g.tail = append(g.tail[:13:13], "caching_sha2_password\x00"...)
 	if takesTLS {
@@ -87,20 +108,27 @@ func (g greeting) forClient(takesTLS bool) greeting {
 	return g
 }
 
-// A hello is the answer of a client to a greeting.
+// A hello is the handshake response, with which a client replies to the server's greeting.
 type hello struct {
-	capabilities   capabilities
-	collation      byte
-	user, database string
+	// capabilities holds the client's capability flags.
+	capabilities capabilities
+	// collation is the number of the collation that the client wants for its session.
+	collation byte
+	// user is the name with which the client logs in.
+	user string
+	// database is the database that the client asks for, or "".
+	database string
 }
 
+// parseHello decodes a client's handshake response, or its shorter request for TLS. ok is false if
+// the payload is truncated, or uses a protocol older than version 4.1.
 func parseHello(payload []byte) (h hello, ok bool) {
 	f := fields{rest: payload}
 	h.capabilities = capabilities(f.integer(4))
 	f.take(4)
 	h.collation = byte(f.integer(1))
 	f.take(23)
-	if len(f.rest) > 0 { // a request for TLS ends here
+	if len(f.rest) > 0 { // a request for TLS has no further fields
 		h.user = f.text()
 		f.take(int(f.varying()))
 	}
@@ -110,7 +138,8 @@ func parseHello(payload []byte) (h hello, ok bool) {
 	return h, !f.isShort && h.capabilities&canProtocol41 != 0
 }
 
-// greet returns the hello of a client that may use the database.
+// greet sends the server's greeting g to the client, and returns the client's handshake response.
+// It returns an error if the client may not use the run's database.
 func (s *session) greet(g greeting) (hello, error) {
 	x := s.proxy
 	if _, err := writePackets(s.client, 0, g.forClient(x.isStandIn.Load()).payload()); err != nil {
@@ -128,7 +157,7 @@ func (s *session) greet(g greeting) (hello, error) {
 		case !ok, h.capabilities&canTLS != 0 && s.client == s.socket:
 			return h, s.refuse("a client does not speak MySQL's protocol without TLS, and no other is supported")
 		case testdb.PrefixOf(h.user) != "" && h.user != x.user:
-			return h, io.EOF // the pool of an earlier run, whose port this was
+			return h, io.EOF // the client belongs to an earlier run that had the same port
 		case h.user == x.user, h.database == x.name, x.isStandIn.Load():
 			return h, nil
 		default:
@@ -137,14 +166,17 @@ func (s *session) greet(g greeting) (hello, error) {
 	}
 }
 
-// refuse tells the gate and the client why the session ends.
+// refuse reports to the gate that the proxy cannot serve the client, and sends the client an error
+// with the reason why. It returns an error that ends the session.
 func (s *session) refuse(why string) error {
 	s.proxy.gate.Refuse(why)
 	s.reply(failure("deliverytest: " + why))
 	return errors.New(why)
 }
 
-// logIn takes the session with the server from its greeting to its first request.
+// logIn logs in to the run's database on the session's connection to the server, with the test's
+// credentials. g is the greeting that the server has sent, and h supplies the client's capabilities
+// and collation.
 func (s *session) logIn(g greeting, h hello) error {
 	var replay bytes.Buffer
 	writePackets(&replay, 0, g.payload())
@@ -164,17 +196,26 @@ func (s *session) logIn(g greeting, h hello) error {
 	return conn.Close()
 }
 
-// A loan is a connection as the driver has it while it logs in.
+// A loan wraps a session's connection to the server while go-sql-driver/mysql logs in on it. It
+// replays the server's greeting to the driver, puts the client's capabilities into the driver's
+// handshake response, and keeps the driver from closing the connection.
 type loan struct {
 	net.Conn
+	// from yields the greeting that the proxy has already read, and then the server's further bytes.
 	from io.Reader
-	// hello is nil once it has been sent.
-	hello  *hello
+	// hello is the client's handshake response. It is set to nil once the driver's first write has
+	// been patched with its flags.
+	hello *hello
+	// isOver is true after the login. The driver's writes, such as its COM_QUIT, are then discarded.
 	isOver bool
 }
 
+// loanKey is the context key under which [session.logIn] passes a [loan] to the driver's dial
+// function.
 type loanKey struct{}
 
+// loanNetwork is the network name that makes the driver use the [loan] in its context instead of
+// dialing.
 const loanNetwork = "deliverytest-loan"
 
 func init() {
@@ -188,6 +229,8 @@ func init() {
 
 func (l *loan) Read(b []byte) (int, error) { return l.from.Read(b) }
 
+// Write sends the driver's bytes to the server. In the first write, which is the driver's handshake
+// response, it substitutes the client's session capabilities and collation.
 func (l *loan) Write(b []byte) (int, error) {
 	const flagsAt, collationAt = 4, 12
 	if l.isOver {
@@ -203,4 +246,6 @@ func (l *loan) Write(b []byte) (int, error) {
 	return l.Conn.Write(b)
 }
 
+// Close does nothing, because the session goes on using the connection after the driver has logged
+// in.
 func (l *loan) Close() error { return nil }

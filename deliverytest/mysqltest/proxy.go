@@ -11,22 +11,31 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
-// A proxy connects the clients of one process to one database and no other.
+// A proxy connects the MySQL clients of one process under test to the database of the run, and to
+// no other database. It implements [op.Client].
 type proxy struct {
 	*database
-	gate      op.Gate
+	// gate decides which of the process's statements get a fault.
+	gate op.Gate
+	// isStandIn is true if the process takes the proxy for a server that its own configuration
+	// names; see [proxy.StandIn].
 	isStandIn atomic.Bool
 }
 
+// Connect returns a proxy through which one process uses d. The proxy asks gate what to do with
+// each statement.
 func (d *database) Connect(gate op.Gate, _ *net.TCPAddr) op.Client {
 	return &proxy{database: d, gate: gate}
 }
 
 var _ op.StandIn = (*proxy)(nil)
 
-// StandIn makes x take TLS, and any user and database.
+// StandIn makes the proxy accept TLS, and connect a client to the run's database whichever user and
+// database the client asks for.
 func (x *proxy) StandIn() { x.isStandIn.Store(true) }
 
+// Serve relays one client connection to the server. It returns when the connection has ended, and
+// the server has rolled back any open transaction.
 func (x *proxy) Serve(ctx context.Context, client net.Conn) {
 	config := x.server.config
 	conn, err := net.DialTimeout(config.Net, config.Addr, config.Timeout)
@@ -47,7 +56,8 @@ func (x *proxy) Serve(ctx context.Context, client net.Conn) {
 	s.serve(ctx)
 }
 
-// begin lets the client and the server each log in.
+// begin performs both handshakes of a session: the client logs in to the proxy, and the proxy logs
+// in to the server.
 func (s *session) begin() error {
 	x := s.proxy
 	s.server.SetDeadline(time.Now().Add(x.server.config.Timeout))
@@ -59,14 +69,15 @@ func (s *session) begin() error {
 	x.server.proxied.Store(g.id, true)
 	h, greetErr := s.greet(g)
 	s.server.SetDeadline(time.Now().Add(x.server.config.Timeout))
-	// A server blocks a host that too often connects without logging in.
+	// Log in even if the client was rejected, because a server blocks a host that too often
+	// connects without logging in.
 	err = s.logIn(g, h)
 	if greetErr != nil {
 		writePackets(s.server, 0, comQuit.with(""))
 		return greetErr
 	}
 	if err == nil {
-		_, err = s.ask(comPing.with("")) // for the status
+		_, err = s.ask(comPing.with("")) // the response sets s.status
 	}
 	if err != nil {
 		return s.refuse(fmt.Sprintf("%s refuses a connection: %v", x.server.flavor, err))

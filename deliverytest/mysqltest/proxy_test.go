@@ -45,6 +45,7 @@ func TestProxy(t *testing.T) {
 	})
 }
 
+// twoRows is the SQL that creates the table t with two rows, whose IDs are 1 and 2.
 const twoRows = "CREATE TABLE t (id int PRIMARY KEY, n int); INSERT INTO t VALUES (1, 0), (2, 0);"
 
 func TestResponses(t *testing.T) {
@@ -66,7 +67,7 @@ func TestResponses(t *testing.T) {
 			{sql: "BEGIN", isInTx: true},
 			{sql: "INSERT INTO t VALUES (?, 0)", args: []any{1}, isInTx: true, hasFailed: true},
 			{sql: "DELETE FROM t WHERE id = 2", rows: 1, isInTx: true},
-			{sql: "CREATE TABLE t (n int)", hasFailed: true}, // it commits first
+			{sql: "CREATE TABLE t (n int)", hasFailed: true}, // a schema change commits the transaction even if it fails
 			{sql: "SET autocommit = 0; DELETE FROM t WHERE id = 7", isInTx: true},
 			{sql: "COMMIT"},
 			{sql: "UPDATE t SET n = 2", rows: 1, isInTx: true},
@@ -176,7 +177,8 @@ func TestDown(t *testing.T) {
 	})
 }
 
-// start runs a statement in the background, and returns its session.
+// start runs sql on conn in the background. It returns the proxy's session for conn, and a channel
+// that receives the statement's error.
 func (p *process) start(conn *sql.Conn, sql string) (op.Session, <-chan error) {
 	sessions, ended := make(chan op.Session, 1), make(chan error, 1)
 	p.mu.Lock()
@@ -189,6 +191,8 @@ func (p *process) start(conn *sql.Conn, sql string) (op.Session, <-chan error) {
 	return <-sessions, ended
 }
 
+// isBlocked reports whether the session s waits for a lock, and ends the test if the server cannot
+// be asked.
 func isBlocked(t *testing.T, s op.Session) bool {
 	t.Helper()
 	is, err := s.IsBlocked()
@@ -196,6 +200,8 @@ func isBlocked(t *testing.T, s op.Session) bool {
 	return is
 }
 
+// awaitBlocked returns when the session s waits for a lock, and ends the test if that takes 20
+// seconds.
 func awaitBlocked(t *testing.T, s op.Session) {
 	t.Helper()
 	for began := time.Now(); !isBlocked(t, s); time.Sleep(time.Millisecond) {

@@ -7,25 +7,32 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
-// This file sends a request to the server, and reads all of its answer.
-// No session has the capability that leaves out the packets EOF, so each list of columns or rows ends with one.
+// This file sends a request to the server, and reads the whole response. The proxy never negotiates
+// the capability CLIENT_DEPRECATE_EOF, so each list of columns or rows ends with an EOF packet.
 
-// An answer is what the server has sent for a request.
+// A response is the reply to one request, either from the server or made up by the proxy.
 type response struct {
+	// Response is the summary of the reply that the gate gets.
 	op.Response
+	// payloads holds the reply's packets, which the client gets.
 	payloads [][]byte
 }
 
+// failure returns a response that gives the client a generic server error with the given message.
 func failure(text string) *response {
 	return &response{op.Response{HasFailed: true}, [][]byte{errorPacket(errUnknown, "HY000", text)}}
 }
 
+// deadlock returns the response with which the server reports that it has rolled a transaction back
+// to end a deadlock.
 func deadlock() *response {
 	const text = "Deadlock found when trying to get lock; try restarting transaction"
 	return &response{op.Response{HasFailed: true}, [][]byte{errorPacket(errDeadlock, "40001", text)}}
 }
 
-// ask returns the answer to a request. After an error, the session is of no use.
+// ask sends a request to the server, reads the whole response, and updates the session's status. An
+// error packet from the server is a part of the response. If ask itself returns an error, the
+// connection is broken and the session must end.
 func (s *session) ask(request []byte) (*response, error) {
 	a := new(response)
 	now := time.Now()
@@ -39,7 +46,7 @@ func (s *session) ask(request []byte) (*response, error) {
 	default:
 		err = s.readResults(a)
 	}
-	if err == nil && a.HasFailed && command(request[0]) != comPing { // an error has no status, and may have ended the transaction
+	if err == nil && a.HasFailed && command(request[0]) != comPing { // an error packet has no status flags, but the error may have ended the transaction
 		_, err = s.ask(comPing.with(""))
 	}
 	a.IsInTx = s.status.has(inTransaction)
@@ -47,7 +54,8 @@ func (s *session) ask(request []byte) (*response, error) {
 	return a, err
 }
 
-// receive adds the next packet to a.
+// receive reads the next packet from the server, and appends it to the response a. An error packet
+// marks the response as failed.
 func (s *session) receive(a *response) (packet, error) {
 	p, err := readPacket(s.responses)
 	if err != nil {
@@ -63,8 +71,12 @@ func (s *session) receive(a *response) (packet, error) {
 	return p, nil
 }
 
+// isEOF reports whether payload is an EOF packet. A row can start with the same byte, but is then
+// at least nine bytes long.
 func isEOF(payload []byte) bool { return payload[0] == eofHeader && len(payload) < 9 }
 
+// readResults reads all results of a request into the response a, and counts the rows that the
+// request has returned or changed.
 func (s *session) readResults(a *response) error {
 	for {
 		p, err := s.receive(a)
@@ -74,7 +86,7 @@ func (s *session) readResults(a *response) error {
 		switch f := (fields{rest: p.payload[1:]}); {
 		case p.payload[0] == okHeader:
 			a.Rows += int(f.varying())
-			f.varying() // the generated ID
+			f.varying() // skips the last insert ID
 			s.status = status(f.integer(2))
 		case isEOF(p.payload):
 			return nil
@@ -98,7 +110,8 @@ func (s *session) readResults(a *response) error {
 	}
 }
 
-// readList passes each column or row to use.
+// readList reads a list of column definitions or of rows into the response a, up to its EOF packet.
+// It calls use with the payload of each column or row.
 func (s *session) readList(a *response, use func([]byte)) error {
 	for {
 		p, err := s.receive(a)
@@ -114,6 +127,8 @@ func (s *session) readList(a *response, use func([]byte)) error {
 	}
 }
 
+// readPrepared reads the server's reply to a prepare command into the response a: an OK packet, and
+// the definitions of the statement's parameters and columns.
 func (s *session) readPrepared(a *response) error {
 	p, err := s.receive(a)
 	if err != nil || a.HasFailed {
@@ -121,7 +136,7 @@ func (s *session) readPrepared(a *response) error {
 	}
 	f := fields{rest: p.payload}
 	f.take(5)
-	for range 2 { // it counts its columns and its parameters
+	for range 2 { // the packet counts the columns and the parameters; each nonzero count means one list
 		if f.integer(2) > 0 && err == nil && !a.HasFailed {
 			err = s.readList(a, func([]byte) {})
 		}
@@ -129,7 +144,9 @@ func (s *session) readPrepared(a *response) error {
 	return err
 }
 
-// carryFile passes on the request of the server for a file, as LOAD DATA LOCAL makes it, and then that file.
+// carryFile handles LOAD DATA LOCAL. It sends the client the server's request for a file, which is
+// the last packet in the response a, and relays the file's content to the server. next is the
+// sequence number of the first packet for the server.
 func (s *session) carryFile(a *response, next byte) (err error) {
 	if err := s.reply(a); err != nil {
 		return err

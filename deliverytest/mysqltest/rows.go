@@ -11,10 +11,12 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
-// This file reads the data of the service, in the forms that PostgreSQL gives it.
+// This file reads the rows of the service's tables, for a snapshot of a run's state. It formats
+// values as PostgreSQL's to_jsonb does, so that the rest of the library need not know the dialect.
 
+// Rows returns the rows of each of the service's tables as JSON objects, keyed by the table's name.
 func (d *database) Rows() (tables map[string][]string, err error) {
-	for range 10 { // a program may be migrating
+	for range 10 { // retry, since a program's migration may be changing the schema
 		if tables, err = d.readRows(); !hasCode(err, errUnknownTable, errUnknownColumn, errTableHasChanged, errDeadlock) {
 			break
 		}
@@ -23,7 +25,8 @@ func (d *database) Rows() (tables map[string][]string, err error) {
 	return tables, err
 }
 
-// readRows reads all tables in one snapshot.
+// readRows reads the rows of all tables in one transaction, so that the rows are consistent with
+// each other.
 func (d *database) readRows() (map[string][]string, error) {
 	l, err := d.currentLayout()
 	if err != nil || len(l.tables) == 0 {
@@ -54,7 +57,8 @@ func (d *database) readRows() (map[string][]string, error) {
 	}, strings.Join(queries, "; "))
 }
 
-// literal returns the JSON for a value of c, which a session in UTC has read.
+// literal returns the JSON for one value of the column c. value is the server's text for the value,
+// read in a session with the time zone UTC, or nil for NULL.
 func (c column) literal(value []byte) string {
 	if value == nil {
 		return "null"
@@ -62,7 +66,7 @@ func (c column) literal(value []byte) string {
 	switch text := string(value); c.dataType {
 	case "tinyint", "smallint", "mediumint", "int", "bigint", "decimal", "float", "double", "year":
 		text = strings.TrimLeft(text, "0")
-		if text == "" || text[0] == '.' { // ZEROFILL pads it
+		if text == "" || text[0] == '.' { // JSON does not allow the leading zeros of ZEROFILL
 			return "0" + text
 		}
 		return text
@@ -83,6 +87,7 @@ func (c column) literal(value []byte) string {
 	return `"\\x` + hex.EncodeToString(value) + `"`
 }
 
+// isoTime converts a time such as "2020-01-02 03:04:05.120" to the form "2020-01-02T03:04:05.12".
 func isoTime(text string) string {
 	if strings.Contains(text, ".") {
 		text = strings.TrimSuffix(strings.TrimRight(text, "0"), ".")

@@ -11,27 +11,45 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/sqlscan"
 )
 
-// This file reads the statements that create the objects of a database in another one.
+// This file reads the CREATE statements for the objects of a database, so that the objects can be
+// created again in a copy.
 
-// A schema holds those statements.
+// A schema holds the statements that create all objects of a database in another, empty database.
 type schema struct {
-	// options are those of CREATE DATABASE.
+	// options is the text for the end of CREATE DATABASE, which sets the default collation.
 	options string
-	// tables and triggers have the names of tables as keys. A table lacks its counter.
-	tables          map[string]string
-	triggers        map[string][]definition
-	routines, views []definition
+	// tables maps each table's name to its CREATE TABLE statement, without the option
+	// AUTO_INCREMENT=n.
+	tables map[string]string
+	// triggers maps a table's name to the definitions of its triggers, in the order in which they
+	// fire.
+	triggers map[string][]definition
+	// routines holds the definitions of the stored functions and procedures.
+	routines []definition
+	// views holds the definitions of the views, sorted by name.
+	views []definition
 }
 
-// A definition is a statement, after one that sets the modes in which it was first run.
-type definition struct{ modes, text string }
+// A definition holds the two statements that create a view, a trigger or a routine.
+type definition struct {
+	// modes is a SET statement that restores the SQL mode and the collation with which the object
+	// was created.
+	modes string
+	// text is the object's CREATE statement.
+	text string
+}
 
-// counters holds the next value of each table with AUTO_INCREMENT.
+// counters maps the name of each table with an AUTO_INCREMENT column to the next ID that the table
+// will generate.
 type counters map[string]uint64
 
-// engine matches the start of the options of a table. A string in SHOW CREATE TABLE has no line break.
+// engine matches the start of the table options in the output of SHOW CREATE TABLE. It captures the
+// text up to the engine's name, and any AUTO_INCREMENT value. A string cannot fool the pattern,
+// because the server escapes the line breaks in strings.
 var engine = regexp.MustCompile(`(\n\).*? ENGINE=\w+)(?: AUTO_INCREMENT=(\d+))?`)
 
+// readSchema returns the CREATE statements for the objects of d that the layout l lists, and the
+// next AUTO_INCREMENT value of each table.
 func (d *database) readSchema(l *layout) (*schema, counters, error) {
 	s := &schema{triggers: map[string][]definition{}}
 	var next counters
@@ -56,6 +74,8 @@ func (d *database) readSchema(l *layout) (*schema, counters, error) {
 	return s, next, err
 }
 
+// readTables returns the CREATE TABLE statement of each table in the layout l, keyed by the table's
+// name. It removes the AUTO_INCREMENT values from the statements, and returns them separately.
 func (d *database) readTables(l *layout) (map[string]string, counters, error) {
 	tables, next := map[string]string{}, counters{}
 	for _, t := range l.tables {
@@ -72,7 +92,8 @@ func (d *database) readTables(l *layout) (map[string]string, counters, error) {
 	return tables, next, nil
 }
 
-// withCounter returns the statement for a table whose next ID is the given one, unless that is 0.
+// withCounter returns the CREATE TABLE statement text with the option AUTO_INCREMENT=next added. If
+// next is 0, it returns text unchanged.
 func withCounter(text string, next uint64) string {
 	if next == 0 {
 		return text
@@ -80,7 +101,8 @@ func withCounter(text string, next uint64) string {
 	return engine.ReplaceAllString(text, fmt.Sprint("$1 AUTO_INCREMENT=", next))
 }
 
-// readDefinition reads that of a VIEW, TRIGGER, FUNCTION or PROCEDURE.
+// readDefinition returns the definition of the named object in d. kind is "VIEW", "TRIGGER",
+// "FUNCTION" or "PROCEDURE".
 func (d *database) readDefinition(kind, name string) (definition, error) {
 	found, err := texts(d.server.admin, "SHOW CREATE "+kind+" "+d.name+"."+quoteName(name))
 	if err != nil {
@@ -111,11 +133,13 @@ func withoutDefiner(text string) string {
 	return slices.Delete(tokens, start, start+length).String()
 }
 
+// unqualified removes the name of the database d from the qualified names in a CREATE statement, so
+// that the statement refers to whichever database it runs in.
 func (d *database) unqualified(text string) string {
 	return strings.ReplaceAll(text, quoteName(d.name)+".", "")
 }
 
-// define creates objects in order.
+// define creates the triggers or routines with the given definitions, in order.
 func define(exec executor, definitions []definition) error {
 	for _, def := range definitions {
 		if err := exec(def.modes, def.text); err != nil {
@@ -125,7 +149,8 @@ func define(exec executor, definitions []definition) error {
 	return nil
 }
 
-// defineViews creates each view after those that it reads.
+// defineViews creates the given views. A view can be created only after the views that it reads, so
+// defineViews retries the views that fail for as long as each round makes progress.
 func defineViews(exec executor, views []definition) error {
 	for len(views) > 0 {
 		var later []definition

@@ -16,24 +16,29 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/testdb"
 )
 
-// variable names the environment variable that holds the DSN of a server.
+// variable names the environment variable in which a user can give the DSN of a running MySQL or
+// MariaDB server.
 const variable = "DELIVERYTEST_MYSQL"
 
-// howToStart ends the error for a machine without a server.
+// howToStart is the advice that ends the error message when no MySQL or MariaDB server can be
+// started.
 const howToStart = `Install MySQL or MariaDB (on Debian, mariadb-server-core is enough), or start it with
 
 	docker run -d --rm -p 127.0.0.1:3307:3306 -e MYSQL_ROOT_PASSWORD=test --tmpfs /var/lib/mysql mysql:8.4 --skip-log-bin
 
 and set ` + variable + `='root:test@tcp(127.0.0.1:3307)/'`
 
-// A flavor is the product of a server, by its name.
+// A flavor says whether a server is MySQL or MariaDB. Its value is the name to show in messages.
 type flavor string
 
 const (
-	mySQL   flavor = "MySQL"
+	// mySQL is the flavor of MySQL, and of any other server that is not MariaDB.
+	mySQL flavor = "MySQL"
+	// mariaDB is the flavor of MariaDB.
 	mariaDB flavor = "MariaDB"
 )
 
+// flavorOf returns the flavor of a server, given the output of VERSION() or of mysqld --version.
 func flavorOf(version string) flavor {
 	if strings.Contains(version, string(mariaDB)) {
 		return mariaDB
@@ -41,32 +46,43 @@ func flavorOf(version string) flavor {
 	return mySQL
 }
 
-// A server is one test's connection to MySQL or MariaDB.
+// A server is one test's connection to a MySQL or MariaDB server, on which the test creates its
+// databases.
 //
-// The names of its databases start with a random prefix, which is also the name of a lock
-// that it holds. So a database whose prefix is a free lock was left by a killed test.
+// The names of the test's databases start with a random prefix, and the test holds a named lock
+// with the same name. So if the lock for the prefix of a database is free, a killed test has left
+// that database behind.
 type server struct {
-	config    *mysql.Config
-	flavor    flavor
+	// config holds the server's address and the test's credentials.
+	config *mysql.Config
+	// flavor says whether the server is MySQL or MariaDB.
+	flavor flavor
+	// databases names and drops the test's databases.
 	databases *testdb.Registry
-	// opened is a time after the test has made its messages.
+	// opened is the time at which the test began to connect. The test has built its messages before
+	// then, so a time that a message has taken from the clock is earlier.
 	opened time.Time
-	// admin has no default database, and presence holds the lock.
-	admin    *sql.DB
+	// admin is the library's own connection pool. Its connections have no default database.
+	admin *sql.DB
+	// presence is a connection that stays open while the test runs, and holds the lock for the
+	// test's prefix.
 	presence *sql.Conn
-	// proxied has the ID of each session that a proxy has opened as a key.
+	// proxied has a key for the [sessionID] of each session that any proxy has opened.
 	proxied sync.Map
-	census  census
+	// census caches which sessions wait for a row lock.
+	census census
 }
 
-// temporaryDSN is that of the server which the tests of a program share.
+// temporaryDSN returns the DSN of the temporary server that all tests in the test binary share. The
+// first call starts that server.
 var temporaryDSN = sync.OnceValues(startTemporary)
 
-// adminMode takes any row that a service has stored, and keeps its ID.
+// adminMode is the SQL mode of the library's own connections, as an SQL literal. The mode lets them
+// copy any row that a service has stored, even a row with an invalid date or with the ID 0.
 const adminMode = "'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES'"
 
-// open connects to the server that [variable] names, or else to a temporary one,
-// and drops the databases that killed tests have left there.
+// open connects to the server that the environment variable DELIVERYTEST_MYSQL names, or else to a
+// temporary server. It drops the databases that killed tests have left on the server.
 func open() (_ *server, err error) {
 	s := &server{opened: time.Now()}
 	dsn := os.Getenv(variable)
@@ -107,6 +123,9 @@ func open() (_ *server, err error) {
 	return s, nil
 }
 
+// prepare takes the lock that marks the test's prefix as in use, and finds out the server's flavor.
+// It checks that the user has the privilege PROCESS, and drops the databases that killed tests have
+// left.
 func (s *server) prepare() error {
 	var version string
 	if err := s.presence.QueryRowContext(context.Background(), "SELECT VERSION(), GET_LOCK(?, 0)", s.databases.Prefix).Scan(&version, new(int)); err != nil {
@@ -121,15 +140,17 @@ func (s *server) prepare() error {
 	return s.sweep()
 }
 
-// account returns the user as GRANT takes it.
+// account returns the test's user in the form 'user'@'host', for a GRANT statement that an error
+// message suggests.
 func (s *server) account() string {
 	account := s.config.User + "@%"
-	_ = s.admin.QueryRow("SELECT CURRENT_USER()").Scan(&account) // it only improves a hint
+	_ = s.admin.QueryRow("SELECT CURRENT_USER()").Scan(&account) // after an error, the guess above is good enough
 	at := strings.LastIndexByte(account, '@')
 	return "'" + account[:at] + "'@'" + account[at+1:] + "'"
 }
 
-// parse reads a DSN, and keeps only what it takes to log in. Its errors do not quote it, since it may hold a password.
+// parse returns the address and the login settings in a DSN, and discards the DSN's other options.
+// Its errors do not quote the DSN, which may hold a password.
 func parse(dsn string) (*mysql.Config, error) {
 	given, err := mysql.ParseDSN(dsn)
 	if err != nil || !slices.Contains([]string{"tcp", "tcp4", "tcp6", "unix"}, given.Net) ||
@@ -150,23 +171,26 @@ func parse(dsn string) (*mysql.Config, error) {
 	return config, nil
 }
 
+// sweep drops the databases that killed tests have left on the server.
 func (s *server) sweep() error {
 	found, err := texts(s.admin, "SHOW DATABASES")
 	for _, row := range found {
 		var isLeft bool
 		prefix := testdb.PrefixOf(row[0])
 		if prefix != "" && s.admin.QueryRow("SELECT IS_FREE_LOCK(?)", prefix).Scan(&isLeft) == nil && isLeft {
-			_ = s.drop(row[0]) // another test may be sweeping too, and a later one will try again
+			_ = s.drop(row[0]) // another test may be dropping it too; if not, a later test tries again
 		}
 	}
 	return err
 }
 
+// drop drops the named database, if it exists.
 func (s *server) drop(name string) error {
 	_, err := s.admin.Exec("DROP DATABASE IF EXISTS " + name)
 	return err
 }
 
+// close waits until the test's databases are dropped, and closes the connections to the server.
 func (s *server) close() error {
 	return errors.Join(s.databases.Wait(), s.presence.Close(), s.admin.Close())
 }

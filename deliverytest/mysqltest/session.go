@@ -15,53 +15,83 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/testdb"
 )
 
-// This file carries one connection through the proxy.
+// This file relays one client connection through the proxy.
 //
-// A client waits for the answer to each request. The gate decides about one that executes a statement.
-// One that is to fail gets its error from the proxy, and so leaves its transaction open, as each error of the server but a deadlock does.
-// One that is to be held before its commit is put into a transaction that the client does not see.
-// For an answer that is to be lost, and at the start of an outage, the connection is reset. The driver
-// has sent its request by then, so it reports an invalid connection, and database/sql does not try another.
+// A MySQL client waits for the response to each request. If a request executes a statement, the
+// gate gives a verdict on it:
+//
+//   - To fail a statement, the proxy sends the client an error itself. The transaction stays
+//     open, as it does after any server error other than a deadlock.
+//   - To hold a statement before its commit, the proxy wraps it in a transaction that the client
+//     does not see.
+//   - To lose a response, or to start an outage, the proxy resets the TCP connection. The driver
+//     has sent its request by then, so it reports an invalid connection, and database/sql does
+//     not retry on another connection.
 
-// patience limits the wait for a server that is still busy for a client which has gone.
+// cleanupTimeout limits the wait for a server that is still busy with the request of a client that
+// has gone.
 const cleanupTimeout = 10 * time.Second
 
-// A session is the connection of one client. Other goroutines use only its first fields.
+// A session is one client's connection through the proxy to the MySQL server. Other goroutines than
+// the session's own may use only the fields from proxy to sent.
 type session struct {
+	// proxy is the proxy that has accepted the connection.
 	proxy *proxy
-	id    sessionID
-	// socket is client without any TLS.
+	// id is the server's ID for the session.
+	id sessionID
+	// socket is the TCP connection to the client, below any TLS. The proxy resets it to inject a
+	// fault.
 	socket net.Conn
-	// holdsState reports whether it has taken a lock for the session, and isInTx whether the last answer has left a transaction open.
-	holdsState, isInTx atomic.Bool
-	// sent is the time of the request that the server works on, or nil.
+	// holdsState is true once the client has sent LOCK TABLES or called GET_LOCK. A simulated
+	// outage ends such a session even if it is idle.
+	holdsState atomic.Bool
+	// isInTx is true if the server's last response has left the client's transaction open.
+	isInTx atomic.Bool
+	// sent is the time at which the request that the server works on was sent. It is nil between
+	// requests.
 	sent atomic.Pointer[time.Time]
 
-	client, server net.Conn
-	requests       <-chan packet
-	responses      *bufio.Reader
-	// next is the sequence number of the next packet for the client.
-	next     byte
-	status   status
+	// client is the connection to the client, inside any TLS.
+	client net.Conn
+	// server is the connection to the MySQL server.
+	server net.Conn
+	// requests delivers the client's packets. It is closed when the client has gone.
+	requests <-chan packet
+	// responses buffers the bytes that are read from the server.
+	responses *bufio.Reader
+	// next is the sequence number of the next packet that is sent to the client.
+	next byte
+	// status holds the status flags from the server's latest response.
+	status status
+	// prepared holds the client's prepared statements, keyed by their IDs.
 	prepared map[statementID]*request
-	// hasTableLocks is set after LOCK TABLES, whose effect a BEGIN would end.
+	// hasTableLocks is true between LOCK TABLES and UNLOCK TABLES. The proxy then cannot hold a
+	// statement, because its BEGIN would release the locks.
 	hasTableLocks bool
-	// hasWritten reports whether its open transaction has.
+	// hasWritten is true if the session's open transaction has already made a write.
 	hasWritten bool
 }
 
-// A statementID is the number of a prepared statement.
+// A statementID is the number by which the server identifies a prepared statement within a session.
 type statementID uint32
 
-// A request is SQL that has been confined to the database.
+// A request is the SQL of a client's query or prepared statement, after [database.confine] has
+// rewritten it.
 type request struct {
+	// operation describes the request as far as its text tells, without the state of the session.
 	operation op.Operation
-	parts     []part
-	// names holds those that it may write to, and sql is what the server gets.
+	// parts holds the request's statements.
+	parts []part
+	// names lists all names in the request if the request may write, and so includes the tables
+	// that it writes to directly. It is nil if the request does not write.
 	names []string
-	sql   string
+	// sql is the text that the server gets.
+	sql string
 }
 
+// serve handles the client's requests, one at a time, until the client has gone or a request ends
+// the session. Once the client has gone or ctx is done, the server has [cleanupTimeout] to finish
+// its current request.
 func (s *session) serve(ctx context.Context) {
 	requests, ended := make(chan packet), make(chan struct{})
 	defer close(ended)
@@ -92,7 +122,9 @@ func (s *session) serve(ctx context.Context) {
 	s.end()
 }
 
-// end returns when the server has rolled back and released all locks, which it does only after it has closed a connection.
+// end closes the client's connection, and returns when the server has rolled back and released all
+// of the session's locks. It resets the session explicitly, because after a plain disconnect the
+// server would clean up at some unknown later time.
 func (s *session) end() {
 	s.socket.Close()
 	s.server.SetDeadline(time.Now().Add(cleanupTimeout))
@@ -102,9 +134,11 @@ func (s *session) end() {
 		writePackets(s.server, 0, comQuit.with(""))
 	}
 	s.isInTx.Store(false)
-	s.housekeeping()(op.Response{HasFailed: true}) // so the gate learns that any transaction is over
+	s.housekeeping()(op.Response{HasFailed: true}) // tells the gate that any open transaction has ended
 }
 
+// nextPayload waits for the client's next packet, and returns its payload. It returns io.EOF when
+// the client has gone.
 func (s *session) nextPayload() ([]byte, error) {
 	p, ok := <-s.requests
 	if !ok {
@@ -114,12 +148,14 @@ func (s *session) nextPayload() ([]byte, error) {
 	return p.payload, nil
 }
 
+// reply sends the packets of the response a to the client.
 func (s *session) reply(a *response) (err error) {
 	s.next, err = writePackets(s.client, s.next, a.payloads...)
 	return err
 }
 
-// carry deals with one packet of the client. An error ends the session.
+// carry handles one request of the client, given its payload, and sends the client any response. An
+// error ends the session.
 func (s *session) carry(payload []byte) error {
 	f := fields{rest: payload}
 	switch c := command(f.integer(1)); c {
@@ -144,7 +180,7 @@ func (s *session) carry(payload []byte) error {
 	case comCloseStatement:
 		delete(s.prepared, statementID(f.integer(4)))
 		fallthrough
-	case comSendLongData: // neither has an answer
+	case comSendLongData: // the server responds neither to this command nor to comCloseStatement
 		_, err := writePackets(s.server, 0, payload)
 		return err
 	case comResetConnection:
@@ -159,6 +195,8 @@ func (s *session) carry(payload []byte) error {
 	return s.finish(after, a, err)
 }
 
+// parse scans a client's SQL, confines it to the run's database, and describes it. An error says
+// why the SQL is not allowed.
 func (s *session) parse(sql string) (*request, error) {
 	text := scan(sql, sqlscan.Escaping(!s.status.has(noBackslashEscapes)))
 	if err := s.proxy.confine(text); err != nil {
@@ -172,6 +210,8 @@ func (s *session) parse(sql string) (*request, error) {
 	return r, nil
 }
 
+// prepare lets the server prepare the statement r, and remembers r under the statement's ID for
+// later executions.
 func (s *session) prepare(r *request) error {
 	after := s.housekeeping()
 	a, err := s.ask(comPrepare.with(r.sql))
@@ -182,13 +222,16 @@ func (s *session) prepare(r *request) error {
 	return s.finish(after, a, err)
 }
 
-// housekeeping tells the gate of a request that is no statement.
+// housekeeping tells the gate of a request that gets no fault, such as a ping. The caller must call
+// the returned function with the request's response.
 func (s *session) housekeeping() op.After {
 	_, after := s.proxy.gate.Before(op.Operation{Kind: op.Housekeeping, Session: s})
 	return after
 }
 
-// stepFor returns the step that r is now.
+// operationFor returns the operation for executing r now. It adds what depends on the session's
+// state, such as whether the statement commits by itself, and records whether the open transaction
+// has written.
 func (s *session) operationFor(r *request) op.Operation {
 	described := r.operation
 	isAlone := !s.status.has(inTransaction)
@@ -202,7 +245,7 @@ func (s *session) operationFor(r *request) op.Operation {
 	}
 	if isAlone && s.status.has(autocommit) {
 		e := effectOf(r.parts, func() []routine {
-			if l, err := s.proxy.currentLayout(); err == nil { // Rows reports it
+			if l, err := s.proxy.currentLayout(); err == nil { // a later call of Rows reports any error
 				return l.routines
 			}
 			return nil
@@ -218,7 +261,8 @@ func (s *session) operationFor(r *request) op.Operation {
 	return described
 }
 
-// execute passes on the payload that executes r, or does what the gate wants in its place.
+// execute asks the gate about the request r, and carries out the verdict. payload is the packet
+// that makes the server execute r. An error ends the session.
 func (s *session) execute(r *request, payload []byte) error {
 	described := s.operationFor(r)
 	verdict, after := testdb.Ask(s.proxy.gate, described)
@@ -252,7 +296,9 @@ func (s *session) execute(r *request, payload []byte) error {
 	}
 }
 
-// run lets the server execute r, and keeps track of what that may change.
+// run sends payload, which executes the request r, to the server, and returns the response. It
+// records the tables that r may write to, the locks that r takes, and whether r may change the
+// schema.
 func (s *session) run(r *request, payload []byte) (*response, error) {
 	s.proxy.touch(r.names...)
 	for _, p := range r.parts {
@@ -269,9 +315,11 @@ func (s *session) run(r *request, payload []byte) (*response, error) {
 	return s.ask(payload)
 }
 
-// fail completes a, the answer to a request that the server does not get.
+// fail does what the server would do for a request that fails, although the server never gets the
+// request in payload. It rolls the transaction back if rollsBack is true. It returns the error
+// response a, with the session's transaction state filled in.
 func (s *session) fail(payload []byte, a *response, rollsBack bool) (_ *response, err error) {
-	if command(payload[0]) == comExecute { // the server may have got long values for it
+	if command(payload[0]) == comExecute { // discard any long parameter values that the client has already sent
 		_, err = s.ask(comResetStatement.with(string(payload[1:5])))
 	}
 	if rollsBack && err == nil {
@@ -281,7 +329,9 @@ func (s *session) fail(payload []byte, a *response, rollsBack bool) (_ *response
 	return a, err
 }
 
-// hold runs r in a transaction, and commits that when after has returned. The client gets any error of the commit in place of its answer.
+// hold runs the autocommit request r inside a transaction, and commits the transaction only when
+// the call of after has returned. If the commit fails, the client gets the commit's error in place
+// of the request's response.
 func (s *session) hold(r *request, payload []byte, after op.After) error {
 	a, err := s.ask(comQuery.with("BEGIN"))
 	if err == nil {
@@ -307,10 +357,12 @@ func (s *session) hold(r *request, payload []byte, after op.After) error {
 	return s.finish(after, commit, err)
 }
 
-// finish tells the gate of an answer, and then the client. err is set if the server has not sent all of it.
+// finish reports the response a to the gate by calling after, and then sends a to the client,
+// unless the gate's verdict withholds it. err is the error from reading the response. If err is not
+// nil, the response is incomplete and the session ends.
 func (s *session) finish(after op.After, a *response, err error) error {
 	if err != nil {
-		s.server.Close() // the rest may still come
+		s.server.Close() // the rest of the response could be taken for the next response
 		after(op.Response{HasFailed: true, Remark: a.Remark})
 		if a.HasFailed {
 			s.reply(a)

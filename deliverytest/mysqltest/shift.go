@@ -10,18 +10,24 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/timeshift"
 )
 
-// This file lets time pass in a database.
+// This file simulates the passing of time by moving the timestamps in a database back.
 
-// A shift moves one column back.
+// A shift holds the SQL that moves the times in one column back.
 type shift struct {
+	// column is the column whose values are shifted.
 	column column
-	// applies is the condition for a value that moves, and assignment moves only those.
-	applies, assignment string
+	// applies is the SQL condition that holds for a row whose value must be shifted.
+	applies string
+	// assignment is the item for the SET clause of an UPDATE. It leaves a value unchanged unless
+	// applies holds.
+	assignment string
 }
 
-// ShiftTimes moves the times of the last day and of the future back, unless they are among fixed. An integer that
-// is no part of a key counts as a time if it is a Unix time of the last day or the next week, in any unit.
-// Neither a trigger nor ON UPDATE CURRENT_TIMESTAMP runs, and a column is left alone if a constraint forbids the change.
+// ShiftTimes subtracts the duration by from each stored time that lies in the last day or in the
+// future, except for the times in fixed. An integer column counts too, unless it is part of a key:
+// its values are shifted if they are Unix times of the last day or the next week, in seconds,
+// milliseconds, microseconds or nanoseconds. Neither triggers nor ON UPDATE CURRENT_TIMESTAMP take
+// effect, and a column stays as it is if a constraint forbids the change.
 func (d *database) ShiftTimes(by time.Duration, fixed []time.Time) error {
 	l, err := d.currentLayout()
 	if err != nil {
@@ -51,8 +57,11 @@ func (d *database) ShiftTimes(by time.Duration, fixed []time.Time) error {
 	return nil
 }
 
+// isTime reports whether the column has the type DATETIME or TIMESTAMP.
 func (c column) isTime() bool { return c.dataType == "datetime" || c.dataType == "timestamp" }
 
+// timeShift returns the shift for the DATETIME or TIMESTAMP column c. The shift subtracts by from
+// each time after the day before now, except for the times in fixed.
 func timeShift(c column, by time.Duration, fixed []time.Time, now time.Time) shift {
 	literal := func(t time.Time) string { return t.Format("'2006-01-02 15:04:05.999999'") }
 	name := quoteName(c.name)
@@ -62,7 +71,7 @@ func timeShift(c column, by time.Duration, fixed []time.Time, now time.Time) shi
 	}
 	var stored []string
 	for _, t := range fixed {
-		for _, t := range []time.Time{t.Round(unit), t.Truncate(unit)} { // as MySQL and MariaDB store it
+		for _, t := range []time.Time{t.Round(unit), t.Truncate(unit)} { // MySQL rounds a time to the column's precision, and MariaDB truncates it
 			stored = append(stored, literal(t.UTC()))
 			if c.dataType == "datetime" {
 				stored = append(stored, literal(t.Local()))
@@ -73,6 +82,8 @@ func timeShift(c column, by time.Duration, fixed []time.Time, now time.Time) shi
 	return shift{c, applies, fmt.Sprintf("%s = IF(%s, %[1]s - INTERVAL %[3]d SECOND, %[1]s)", name, applies, by/time.Second)}
 }
 
+// integerShift returns the shift for the integer column c, which moves back the values that lie in
+// any of the given ranges of Unix times.
 func integerShift(c column, ranges []timeshift.Range) shift {
 	name := quoteName(c.name)
 	amount := "CASE"
@@ -87,7 +98,8 @@ func integerShift(c column, ranges []timeshift.Range) shift {
 	return shift{c, amount + " > 0", name + " = " + name + " - " + amount}
 }
 
-// except returns the end of a condition that leaves out some values of a column.
+// except returns the text " AND name NOT IN (values)", to be appended to an SQL condition. It
+// returns "" if there are no values.
 func except(name string, values []string) string {
 	if len(values) == 0 {
 		return ""
@@ -96,6 +108,7 @@ func except(name string, values []string) string {
 	return " AND " + name + " NOT IN (" + strings.Join(slices.Compact(values), ", ") + ")"
 }
 
+// anyApplies returns the SQL condition for the rows that at least one of the shifts changes.
 func anyApplies(shifts []shift) string {
 	var conditions []string
 	for _, s := range shifts {
@@ -104,7 +117,9 @@ func anyApplies(shifts []shift) string {
 	return strings.Join(conditions, " OR ")
 }
 
-// ageTable drops the triggers for updates meanwhile, since none can be disabled. It then locks the table, so that no update misses them.
+// shiftTable applies the shifts to the table t without firing its UPDATE triggers. MySQL cannot
+// disable a trigger, so shiftTable drops the triggers and creates them again. It locks the table
+// meanwhile, so that no update by the service misses the triggers.
 func (d *database) shiftTable(l *layout, t table, shifts []shift) error {
 	if len(shifts) == 0 {
 		return nil
@@ -130,7 +145,7 @@ func (d *database) shiftTable(l *layout, t table, shifts []shift) error {
 	}
 	d.touch(t.name)
 	return d.within(func(exec executor) error {
-		// At this level, an update waits only for the rows that it changes.
+		// With READ COMMITTED, an UPDATE waits only for the locks on the rows that it changes.
 		if err := exec(append(drops, "SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED")...); err != nil {
 			return err
 		}
@@ -138,7 +153,9 @@ func (d *database) shiftTable(l *layout, t table, shifts []shift) error {
 	})
 }
 
-// move applies all shifts at once, since a constraint may compare their columns, or else each that it can.
+// move applies all shifts to the table t in one UPDATE, because a constraint may compare their
+// columns with each other. If a constraint or a deadlock makes that UPDATE fail, move tries each
+// shift alone, and skips the shifts that fail in the same way.
 func move(exec executor, t table, shifts []shift) error {
 	var assignments []string
 	for _, c := range t.columns {

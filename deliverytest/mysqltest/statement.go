@@ -10,13 +10,17 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/statement"
 )
 
-// This file says what a request does.
+// This file says what an SQL request does, as far as its text tells.
 
 var (
-	// valueList matches what differs with the size of a batch.
+	// valueList matches a list of two or more question marks, such as "?, ?", whose length differs
+	// with the size of a batch. It also matches "?.?", which is what remains of a decimal number.
 	valueList = regexp.MustCompile(`\?(?: ?[,.] ?-?\?)+`)
-	rowList   = regexp.MustCompile(`\(\?\)(?: ?, ?\(\?\))+`)
-	// Drivers and pools send these at moments that differ between runs.
+	// rowList matches a list of two or more rows of values, such as "(?), (?)", whose length
+	// differs with the size of a batch.
+	rowList = regexp.MustCompile(`\(\?\)(?: ?, ?\(\?\))+`)
+	// housekeeping matches the code of a request that drivers and pools send at moments that differ
+	// between runs, such as SELECT 1, SELECT VERSION() or SET NAMES. Such a request gets no fault.
 	housekeeping = regexp.MustCompile(`(?i)^(?:(?:SELECT|DO) (?:(?:\?|@@[\w.]+|(?:VERSION|DATABASE|CONNECTION_ID)\(\))(?: AS \S+)?(?: ?, ?)?)+(?: LIMIT \?)?|(?:SET|SHOW|USE)\b[^;]*)?[; ]*$`)
 )
 
@@ -69,7 +73,8 @@ func (p part) enablesAutocommit() bool {
 	return false
 }
 
-// describe returns the step for s, as far as its text tells.
+// describe returns the operation for the request s, as far as the request's text tells. The session
+// adds the fields that depend on its state.
 func (s script) describe() op.Operation {
 	code, parts := s.code(), s.parts()
 	if isHousekeeping(code) && !slices.ContainsFunc(parts, setsFromData) {
@@ -78,26 +83,34 @@ func (s script) describe() op.Operation {
 	described := statement.Describe(sqlscan.Tokens(s), code)
 	described.Shape = withoutLists(described.Shape)
 	if described.Kind == op.Begin {
-		described.Name = op.Name{Verb: "BEGIN"} // as it is on PostgreSQL
+		described.Name = op.Name{Verb: "BEGIN"} // START TRANSACTION gets the name that PostgreSQL's drivers give it
 	} else if len(parts) == 1 && parts[0].verb() == "REPLACE" {
 		described.Kind = op.Write
 	}
 	return described
 }
 
-// setsFromData reports whether p is a SET that has a query, takes a lock, or runs another statement.
+// setsFromData reports whether p is a SET statement that does real work, and so is not
+// housekeeping: it has a subquery, takes or releases a named lock, or runs another statement, as
+// MariaDB's SET STATEMENT does.
 func setsFromData(p part) bool {
 	return p.verb() == "SET" && (p.has("FROM", "GET_LOCK", "RELEASE_LOCK") || p.at(1).Is("STATEMENT"))
 }
 
 var (
+	// writeVerbs lists the first words of the statements that change rows.
 	writeVerbs = []string{"INSERT", "UPDATE", "DELETE", "REPLACE", "LOAD"}
-	// quietVerbs start the statements that neither write nor end a transaction, unless they call a routine.
-	readVerbs    = []string{"SELECT", "WITH", "VALUES", "TABLE", "DO", "SET", "SHOW", "USE"}
+	// readVerbs lists the first words of the statements that normally neither write nor end a
+	// transaction. The exceptions are a call of a routine, and a write inside WITH or SET; see
+	// [part.writesItself].
+	readVerbs = []string{"SELECT", "WITH", "VALUES", "TABLE", "DO", "SET", "SHOW", "USE"}
+	// controlVerbs lists the first words of the statements that control transactions and table
+	// locks.
 	controlVerbs = []string{"BEGIN", "START", "COMMIT", "ROLLBACK", "SAVEPOINT", "RELEASE", "LOCK", "UNLOCK"}
 )
 
-// writesItself reports whether p changes rows without the help of a routine.
+// writesItself reports whether the statement p changes rows directly, rather than through a routine
+// that it calls.
 func (p part) writesItself() bool {
 	if verb := p.verb(); verb != "WITH" && verb != "SET" {
 		return slices.Contains(writeVerbs, verb)
@@ -110,36 +123,48 @@ func (p part) writesItself() bool {
 	return false
 }
 
-// mayChangeSchema reports whether p is of no kind that is known to leave the schema alone.
+// mayChangeSchema reports whether the statement p may change the schema. That holds for each
+// statement that is not known to be a read, a write or transaction control.
 func (p part) mayChangeSchema() bool {
 	verb := p.verb()
 	return !slices.Contains(writeVerbs, verb) && !slices.Contains(readVerbs, verb) && !slices.Contains(controlVerbs, verb)
 }
 
-// mayTouchRows reports whether p may write to a table that it names. Creating one again, as a program does at each start, does not.
+// mayTouchRows reports whether the statement p may change the rows of a table that it names. A
+// CREATE statement does not count, because programs repeat CREATE TABLE IF NOT EXISTS at each
+// start.
 func (p part) mayTouchRows() bool {
 	return p.writesItself() || p.mayChangeSchema() && p.verb() != "CREATE"
 }
 
-// holdsState reports whether p takes a lock that ends with its session.
+// holdsState reports whether the statement p takes a lock that outlasts transactions and ends with
+// the session, by LOCK TABLES or GET_LOCK.
 func (p part) holdsState() bool { return p.verb() == "LOCK" || p.calls("GET_LOCK") }
 
-// mayCommit reports whether the body of a procedure may begin or end a transaction.
+// mayCommit reports whether the body of a stored procedure may begin or end a transaction:
+// explicitly, by a schema change, or through another procedure or a prepared statement.
 func mayCommit(body string) bool {
 	return sqlscan.MySQL(body, sqlscan.BackslashEscapes).Has("START", "COMMIT", "ROLLBACK", "CALL", "EXECUTE",
 		"CREATE", "ALTER", "DROP", "TRUNCATE", "RENAME", "autocommit")
 }
 
-// An effect says what a request does if no transaction is open.
+// An effect says whether and how a request writes if it is sent while no transaction is open.
 type effect int
 
 const (
-	noWrite     effect = iota // it only reads, changes the schema, or leaves its transaction open
-	plainWrite                // it may write, and does the same within a transaction
-	atomicWrite               // it may write, and commits by itself
+	// noWrite is the effect of a request that only reads, changes the schema, or leaves a
+	// transaction open.
+	noWrite effect = iota
+	// plainWrite is the effect of a request that may write, and would behave the same inside a
+	// transaction. The proxy can hold such a request before its commit.
+	plainWrite
+	// atomicWrite is the effect of a request that may write, and has a commit of its own. The proxy
+	// cannot hold such a request.
+	atomicWrite
 )
 
-// effectOf returns that of a request. It asks for the routines of the database only if it needs them.
+// effectOf returns the effect of the request whose statements are parts. It calls routines, which
+// returns the database's stored routines and may be slow, only if a statement may call a routine.
 func effectOf(parts []part, routines func() []routine) (e effect) {
 	calls := func(p part, is func(routine) bool) bool {
 		return slices.ContainsFunc(routines(), func(r routine) bool {

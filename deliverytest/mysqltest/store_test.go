@@ -44,7 +44,7 @@ func TestRows(t *testing.T) {
 		d := newDatabase(t, backend, script)
 		rows := rowsOf(t, d)
 		for i, c := range cases {
-			if c.dataType == "json" && d.server.flavor == mariaDB { // it is a text there, which the result reads alike
+			if c.dataType == "json" && d.server.flavor == mariaDB { // MariaDB stores JSON as text, so the row has a JSON string
 				c.want = state.Quote(c.want)
 			}
 			if got := rows[fmt.Sprint("t", i)]; !slices.Equal(got, []string{`{"V": ` + c.want + "}"}) || !json.Valid([]byte(got[0])) {
@@ -57,6 +57,8 @@ func TestRows(t *testing.T) {
 	})
 }
 
+// shop is a migration with every kind of object that a copy of a database must reproduce. It starts
+// as a file that was saved on Windows does.
 const shop = "\uFEFFCREATE DATABASE IF NOT EXISTS shop COLLATE utf8mb4_bin;\r\nUSE shop;\r\n" + `
 	CREATE TABLE shop.users (id int AUTO_INCREMENT PRIMARY KEY, name varchar(9) UNIQUE, loud varchar(9) AS (upper(name)) STORED, at timestamp(6) DEFAULT now(6));
 	CREATE TABLE orders (id bigint AUTO_INCREMENT PRIMARY KEY, user int, FOREIGN KEY (user) REFERENCES users (id) ON DELETE CASCADE, n int, CHECK (n > 0));
@@ -76,6 +78,7 @@ const shop = "\uFEFFCREATE DATABASE IF NOT EXISTS shop COLLATE utf8mb4_bin;\r\nU
 	-- the end
 `
 
+// copyOf returns a copy of the frozen database template, and ends the test if copying fails.
 func copyOf(t *testing.T, template *database) *database {
 	t.Helper()
 	c, err := template.Copy()

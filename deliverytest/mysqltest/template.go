@@ -15,31 +15,46 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/testdb"
 )
 
-// This file copies a database.
+// This file gives each run its own copy of the template database, which Setup has filled.
 //
-// The server has no statement for that, and is slow to create a table. So a copy is used again if its schema
-// is unchanged. Each table that its run may have written is then dropped, and made anew. Deleting rows
-// would not do: InnoDB keeps them for a while, and locks them, so a race would go differently.
+// MySQL has no statement that copies a database, and is slow to create tables. So a used copy is
+// refilled for the next run if its schema is unchanged: each table that the run may have written to
+// is dropped, and created again with the template's rows. Deleting the rows would not be enough,
+// because InnoDB keeps deleted rows for a while and still locks them, which would change the
+// outcome of a race.
 
-// A template is what the copies of a frozen database are made from. Its last fields change, and no others.
+// A template holds what [database.Freeze] has read from the template database, in order to create
+// and refill copies. Only the fields used and copied change afterwards.
 type template struct {
-	source  *database
-	layout  *layout
-	schema  *schema
-	next    counters
-	rows    map[string][]string
+	// source is the template database, from which the rows are copied.
+	source *database
+	// layout lists the template's tables, views, routines and triggers.
+	layout *layout
+	// schema holds the statements that create the template's objects in a copy.
+	schema *schema
+	// next holds the AUTO_INCREMENT value with which each table of a copy starts.
+	next counters
+	// rows holds the rows of each table as JSON objects, keyed by the table's name.
+	rows map[string][]string
+	// aliases holds the names by which Setup has called the database.
 	aliases aliases
-	// indirect holds, in lower case, each name in a trigger, a routine or a view. A statement can write those tables without naming them.
+	// indirect has a key, in lower case, for each name in a trigger, a routine or a view. A
+	// statement can write to a table with such a name without naming the table.
 	indirect map[string]bool
 
-	// used holds the copies whose runs have ended.
+	// used holds the copies whose runs have ended, and which can be refilled.
 	used testdb.Pool[database]
 
+	// mu guards copied.
 	mu sync.Mutex
-	// copied is the schema of a new copy. The server may spell it differently from that of source.
+	// copied is the schema as it was read from the first new copy, or nil before then. A used copy
+	// is compared with it, because the server may format a copy's statements differently from the
+	// template's statements.
 	copied *schema
 }
 
+// Freeze turns d into a template after Setup has filled it. It may sleep for a second or so; see
+// [template.firstOwnSecond].
 func (d *database) Freeze() (err error) {
 	t := &template{source: d, aliases: d.currentAliases(), indirect: map[string]bool{}}
 	t.rows, err = d.Rows()
@@ -69,8 +84,11 @@ func (d *database) Freeze() (err error) {
 	return nil
 }
 
-// firstOwnSecond returns the time from which a column in whole seconds gets none of the times that the seed or
-// a message has taken from the clock. Those never age, so a lease that is equal to one would never end.
+// firstOwnSecond returns the earliest time at which runs may start, if the schema has a time column
+// without fractions of a second. From that time on, the clock gives such a column a value that
+// differs from the times in Setup's rows and in the test's messages. Those times are never shifted,
+// so a lease with an equal value would never expire. The result is the zero time if no such column
+// exists.
 func (t *template) firstOwnSecond(now time.Time) (first time.Time) {
 	for _, tab := range t.layout.tables {
 		if tab.names(func(c column) bool { return c.isTime() && c.precision == 0 }) != "" {
@@ -81,7 +99,7 @@ func (t *template) firstOwnSecond(now time.Time) (first time.Time) {
 		return first
 	}
 	for _, second := range []time.Time{now.Truncate(time.Second), now.Round(time.Second)} {
-		text := second.UTC().Format(":04:05") // in any zone of whole hours
+		text := second.UTC().Format(":04:05") // minutes and seconds are equal in all time zones with a whole-hour offset
 		for _, rows := range t.rows {
 			if !second.Before(first) && slices.ContainsFunc(rows, func(row string) bool { return strings.Contains(row, text) }) {
 				first = second.Add(time.Second)
@@ -91,6 +109,8 @@ func (t *template) firstOwnSecond(now time.Time) (first time.Time) {
 	return first
 }
 
+// Copy returns a database with the content of the template d, for one run. It refills a used copy
+// if it can, and otherwise creates a database.
 func (d *database) Copy() (op.Store, error) {
 	t := d.frozen
 	if used := t.used.Take(); used != nil {
@@ -106,6 +126,7 @@ func (d *database) Copy() (op.Store, error) {
 	return c, nil
 }
 
+// newCopy creates a database with all of the template's objects and rows.
 func (t *template) newCopy() (*database, error) {
 	c, err := t.source.server.create(t.schema.options)
 	if err != nil {
@@ -134,12 +155,16 @@ func (t *template) newCopy() (*database, error) {
 	return t.adopt(c), nil
 }
 
+// copiedSchema returns the schema that a new copy of the template has, or nil if no copy has been
+// created yet.
 func (t *template) copiedSchema() *schema {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return t.copied
 }
 
+// adopt marks c as a copy of the template, gives c the template's layout and aliases, and returns
+// c.
 func (t *template) adopt(c *database) *database {
 	c.origin = t
 	c.layout = t.layout
@@ -147,7 +172,8 @@ func (t *template) adopt(c *database) *database {
 	return c
 }
 
-// build creates tables with their rows, and then their triggers.
+// build creates the given tables in a copy, and inserts the template's rows. It creates the tables'
+// triggers last, so that the inserts do not fire them.
 func (t *template) build(exec executor, tables []table) error {
 	var triggers []definition
 	for _, tab := range tables {
@@ -164,9 +190,12 @@ func (t *template) build(exec executor, tables []table) error {
 	return define(exec, triggers)
 }
 
+// errOtherSchema says that a run has changed the schema of its copy, so that the copy cannot be
+// refilled.
 var errOtherSchema = errors.New("the schema has changed")
 
-// refill returns used as a new copy.
+// refill restores a used copy to the content of the template, and returns it with fresh state for
+// another run.
 func (t *template) refill(used *database) (*database, error) {
 	stale, err := t.staleTables(used)
 	if err != nil {
@@ -182,7 +211,8 @@ func (t *template) refill(used *database) (*database, error) {
 	})
 }
 
-// staleTables returns those of a used copy that may differ from the tables of a new one.
+// staleTables returns the tables of a used copy that may differ from the tables of a new copy. It
+// returns an error if the schema of the used copy has changed.
 func (t *template) staleTables(used *database) (stale []table, err error) {
 	rows, err := used.Rows()
 	if err != nil {

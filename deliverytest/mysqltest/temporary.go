@@ -17,20 +17,23 @@ import (
 // This file starts a temporary MySQL or MariaDB server for a test binary that is not given a
 // server.
 
-// installed lists where packages put the server, if not in PATH.
+// installed lists glob patterns for the directories outside PATH in which packages install mysqld
+// or mariadbd.
 var installed = []string{
 	"/usr/sbin", "/usr/libexec", "/usr/local/mysql/bin", "/usr/local/libexec",
 	"/opt/homebrew/opt/mysql*/bin", "/opt/homebrew/opt/mariadb*/bin", "/usr/local/opt/mysql*/bin", "/usr/local/opt/mariadb*/bin",
 }
 
-// The settings leave out all that makes data last. They have the character set and the zone of the official images.
-// A server ignores one with "loose" that it does not know.
 var (
+	// settings holds the command line options of each temporary server. They turn off TCP and
+	// durability, and set the character set and the time zone of the official Docker images. A
+	// server ignores an unknown option that starts with --loose.
 	settings = []string{
 		"--skip-networking", "--max-connections=500", "--character-set-server=utf8mb4", "--default-time-zone=+00:00",
 		"--skip-log-bin", "--performance-schema=OFF", "--innodb-flush-log-at-trx-commit=0", "--innodb-doublewrite=OFF",
 		"--innodb-file-per-table=OFF", "--innodb-stats-persistent=OFF", "--loose-innodb-use-native-aio=OFF",
 	}
+	// settingsOf holds the further command line options that only MySQL or only MariaDB gets.
 	settingsOf = map[flavor][]string{
 		mySQL: {
 			"--loose-mysqlx=OFF", "--event-scheduler=OFF", "--innodb-flush-method=nosync", "--loose-innodb-redo-log-capacity=64M", "--loose-innodb-log-writer-threads=OFF",
@@ -96,6 +99,7 @@ func newTemporaryServer(program, user string) (*temporaryServer, error) {
 	return &temporaryServer{Server: server, program: program, flavor: flavorOf(version), isRoot: user == "" && os.Geteuid() == 0}, nil
 }
 
+// dsn returns the DSN with which the user root connects to the server's Unix socket.
 func (t *temporaryServer) dsn() string { return "root@unix(" + t.Path("socket") + ")/" }
 
 // options returns the command line options of the server.
@@ -135,6 +139,8 @@ func (t *temporaryServer) initialize() (err error) {
 	return err
 }
 
+// greets reports whether the server is ready, which means that it sends its handshake packet to a
+// new connection.
 func (t *temporaryServer) greets() bool {
 	conn, err := net.Dial("unix", t.Path("socket"))
 	if err != nil {
@@ -146,9 +152,12 @@ func (t *temporaryServer) greets() bool {
 	return err == nil
 }
 
+// routineTable matches the line in MariaDB's installation script that creates mysql.proc, the
+// system table for stored routines.
 var routineTable = regexp.MustCompile(`(?m)^CREATE TABLE IF NOT EXISTS proc .*;`)
 
-// allowRoutines creates the only table of its own that MariaDB needs, as the script for a new server has it.
+// allowRoutines creates MariaDB's system table for stored routines, which is the only system table
+// that the tests need. It takes the CREATE statement from MariaDB's own installation script.
 func (t *temporaryServer) allowRoutines() error {
 	db, err := sql.Open("mysql", t.dsn()+"?multiStatements=true")
 	if err != nil {

@@ -40,7 +40,8 @@ type daemon struct {
 	network string
 	// address is the path of the server's socket, or its host and port.
 	address string
-	// port is the reservation of the server's TCP port. It is nil if the server listens on a Unix socket.
+	// port is the reservation of the server's TCP port. It is nil if the server listens on a Unix
+	// socket.
 	port *command.Port
 }
 
@@ -62,7 +63,8 @@ func findBinary() (string, error) {
 	return "", errors.New("neither redis-server nor valkey-server is in PATH. " + howToInstall)
 }
 
-// hasUnixSockets is true if a server listens on a Unix socket, and false if it uses TCP. Only a test changes it.
+// hasUnixSockets is true if a server listens on a Unix socket, and false if it uses TCP. Only a
+// test changes it.
 var hasUnixSockets = temporary.HasUnixSockets
 
 // startDaemon starts an empty server, and returns when the server accepts connections.

@@ -14,25 +14,32 @@ import (
 	"strings"
 )
 
-// A File is one migration. Its statements must run in order, on one connection. Each may be several, as in most files.
+// A File is the part of one migration file that migrates up.
 type File struct {
-	Name       string
+	// Name is the file's name, without its directory.
+	Name string
+	// Statements holds the requests to send, in order and on one connection. For most files it has
+	// a single element with all of the file's SQL statements.
 	Statements []string
 }
 
 var (
-	// isDown matches the names of the files that undo another, in golang-migrate and Flyway.
+	// downName matches the name of a file that undoes a migration, such as 1_a.down.sql for
+	// golang-migrate or U1__a.sql for Flyway.
 	downName = regexp.MustCompile(`(?i:[._]down\.sql$)|^U\d[\d._]*__`)
-	// version matches the number at the start of a name. One of Flyway has parts.
+	// version matches the version at the start of a migration's file name: a number, or Flyway's
+	// form with several numbers, such as V1.2__.
 	version = regexp.MustCompile(`^(?:V(\d[\d._]*)__|(\d+))`)
-	// These match the only names that those tools apply.
-	gooseName         = regexp.MustCompile(`^\d+_`)
+	// gooseName matches the names of the files that goose applies.
+	gooseName = regexp.MustCompile(`^\d+_`)
+	// golangMigrateName matches the names of the files that golang-migrate applies.
 	golangMigrateName = regexp.MustCompile(`^\d+_.*\.up\.sql$`)
-	// inGo matches the name of a migration that goose runs as code.
+	// goMigrationName matches the file name of a goose migration that is written in Go.
 	goMigrationName = regexp.MustCompile(`^\d+_.*\.go$`)
 )
 
-// Read returns the migrations in a folder, in the order of their versions, or the one in a file.
+// Read returns the migrations in the folder path, in the order of their versions. If path names a
+// file, Read returns that one migration.
 func Read(path string, dialect Dialect) ([]File, error) {
 	paths, err := list(path)
 	if err != nil {
@@ -52,7 +59,8 @@ func Read(path string, dialect Dialect) ([]File, error) {
 		files = append(files, File{filepath.Base(path), statements})
 		isGoose = isGoose || bytes.Contains(data, []byte("+goose "))
 	}
-	// A key in a file that the service's tool passes over is in none of its databases.
+	// Skip the files that the service's migration tool skips. A unique key in such a file would
+	// protect the test's database, but is missing in production.
 	applied := golangMigrateName
 	if isGoose {
 		applied = gooseName
@@ -63,6 +71,8 @@ func Read(path string, dialect Dialect) ([]File, error) {
 	return files, nil
 }
 
+// list returns the paths of the SQL files in the folder path that migrate up, in the order of their
+// versions. If path names a file, list returns only path.
 func list(path string) (paths []string, err error) {
 	if info, err := os.Stat(path); err != nil || !info.IsDir() {
 		return []string{path}, err
@@ -73,14 +83,14 @@ func list(path string) (paths []string, err error) {
 	}
 	slices.SortStableFunc(entries, func(a, b os.DirEntry) int {
 		x, y := versionOf(a.Name()), versionOf(b.Name())
-		return cmp.Or(min(1, len(y))-min(1, len(x)), slices.Compare(x, y)) // those without one come last
+		return cmp.Or(min(1, len(y))-min(1, len(x)), slices.Compare(x, y)) // files without a version come last
 	})
 	for _, e := range entries {
 		switch name := e.Name(); {
 		case goMigrationName.MatchString(name) && !strings.HasSuffix(name, "_test.go"):
 			return nil, fmt.Errorf("%s is written in Go, so Setup must call the service's own code for its migrations", name)
 		case strings.EqualFold(filepath.Ext(name), ".sql") && !downName.MatchString(name) && name[0] != '.' && !e.IsDir():
-			paths = append(paths, path+string(filepath.Separator)+name) // Join would change how the cache of go test sees it
+			paths = append(paths, path+string(filepath.Separator)+name) // filepath.Join would remove a "..", which go test's cache needs to track the file
 		}
 	}
 	if paths == nil {
@@ -89,13 +99,15 @@ func list(path string) (paths []string, err error) {
 	return paths, nil
 }
 
+// versionOf returns the numbers in the version at the start of a file name, such as 1 and 10 for
+// V1.10__a.sql. It returns nil if the name has no version.
 func versionOf(name string) (numbers []uint64) {
 	m := version.FindStringSubmatch(name)
 	if m == nil {
 		return nil
 	}
 	for _, part := range strings.FieldsFunc(m[1]+m[2], func(c rune) bool { return c == '.' || c == '_' }) {
-		n, _ := strconv.ParseUint(part, 10, 64) // too long a one is the greatest
+		n, _ := strconv.ParseUint(part, 10, 64) // a number that overflows gives the maximum, and sorts last
 		numbers = append(numbers, n)
 	}
 	return numbers

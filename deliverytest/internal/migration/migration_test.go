@@ -10,10 +10,13 @@ import (
 
 func TestRead(t *testing.T) {
 	for _, test := range []struct {
+		// name names the case. A name that starts with "MySQL" selects that dialect.
 		name string
-		// files holds names and their texts. want has each statement on one line, or an error.
+		// files holds the name of each file in the folder, followed by the file's content.
 		files []string
-		want  string
+		// want holds the expected statements on one line with "|" between them, or the expected
+		// error.
+		want string
 	}{
 		{"golang-migrate", []string{"10_c.up.sql", "C;", "2_b.up.sql", "B1;\nB2;", "2_b.down.sql", "X;", "README.md", "X", "3_key.sql", "X"}, "B1; B2;|C;"},
 		{"plain", []string{"seed.sql", "C", "schema.SQL", "B", "001_a.sql", "A", "._a.sql", "X", "empty.sql", "-- nothing\n"}, "A|B|C"},

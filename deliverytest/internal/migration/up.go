@@ -95,7 +95,8 @@ func up(text string, dialect Dialect) ([]string, error) {
 type splitter struct {
 	// dialect is the SQL dialect of the file.
 	dialect Dialect
-	// delimiter ends a statement in the current section. It is ";" until a DELIMITER command changes it.
+	// delimiter ends a statement in the current section. It is ";" until a DELIMITER command
+	// changes it.
 	delimiter string
 	// isUp is true if the current section migrates up.
 	isUp bool
@@ -109,7 +110,8 @@ type splitter struct {
 	statements []string
 }
 
-// endsInsideToken reports whether the current section so far ends inside a string, a quoted name or a comment.
+// endsInsideToken reports whether the current section so far ends inside a string, a quoted name or
+// a comment.
 func (s *splitter) endsInsideToken() bool {
 	tokens := s.dialect.scan(s.section.String())
 	return tokens.At(len(tokens) - 1).IsUnterminated

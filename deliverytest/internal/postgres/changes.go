@@ -7,26 +7,39 @@ import (
 	"strings"
 )
 
-// This file finds the tables of a copy that its run has changed, so that the others cost next to nothing.
+// This file finds the tables that a run has changed in its copy of the template database, so that
+// the other tables need not be read or refilled.
 //
-// Each row has the ID of the transaction that has written it. A table is unchanged if it has as many rows as in the template,
-// and none from a transaction after the copy was made. That holds whatever has written it: a trigger, a cascade or a function.
-// The system catalogs are tables too, and show in the same way whether the schema has changed.
+// PostgreSQL stores with each row the ID of the transaction that wrote the row. A table is
+// unchanged if it has as many rows as in the template, and no row from a transaction that began
+// after the copy was made. This test also sees the writes of triggers, cascades and functions. The
+// system catalogs are tables too, so the same test shows whether the schema has changed.
 
-// A relation is a table of a template, or one of its catalogs.
+// A relation is a table of a template database: either a table of the service or a system catalog.
 type relation struct {
+	// oid is PostgreSQL's object ID of the table, which is the same in the template and its copies.
 	oid int64
-	// name is for statements. columns lists those that are not generated, and is empty for a catalog.
-	name, columns string
-	// hasStatistics reports whether the planner knows its size, which a refill would make it forget.
-	isCatalog, hasStatistics bool
-	count                    int
+	// name is the table's name as SQL statements take it, with any necessary schema and quotes.
+	name string
+	// columns is the comma-separated list of the table's columns, without generated columns. It is
+	// empty for a system catalog.
+	columns string
+	// isCatalog is true for a system catalog, such as pg_class.
+	isCatalog bool
+	// hasStatistics is true if the query planner knows the table's size. Such a table is not
+	// refilled, because TRUNCATE would make the planner forget the size.
+	hasStatistics bool
+	// count is the number of rows that the table has in the template.
+	count int
 }
 
-// source returns the name of r in a result.
+// source returns the name that the table has in a snapshot of the final state, which is its SQL
+// name without quotes.
 func (r relation) source() string { return strings.ReplaceAll(r.name, `"`, "") }
 
-// selectRelations leaves out the catalogs that all databases share, and the statistics.
+// selectRelations is the query for the fields of each [relation] in a database. It leaves out the
+// system catalogs that all databases of a server share, and the catalogs that hold the planner's
+// statistics.
 const selectRelations = `
 	SELECT oid, oid::regclass::text, relnamespace = 'pg_catalog'::regnamespace, relpages > 0,
 		coalesce((SELECT string_agg(quote_ident(attname), ', ' ORDER BY attnum) FROM pg_attribute
@@ -35,7 +48,8 @@ const selectRelations = `
 		AND NOT relisshared AND relname !~ '^pg_statistic(_ext_data)?$' AND has_table_privilege(oid, 'SELECT')
 	ORDER BY 1`
 
-// readRelations returns none if row-level security hides rows from a count.
+// readRelations returns the tables and system catalogs of d, with their row counts. It returns nil
+// if row-level security hides the rows of any table, because the counts would then be wrong.
 func (d *database) readRelations() (all []relation, err error) {
 	if hidden, err := column[int64](d.db, "SELECT oid FROM ("+userTables+") t WHERE row_security_active(oid)"); err != nil || hidden != nil {
 		return nil, err
@@ -54,7 +68,8 @@ func (d *database) readRelations() (all []relation, err error) {
 	})
 }
 
-// changed returns the relations that differ from those of the template.
+// changed returns the tables and system catalogs of the copy d whose rows differ from the rows in
+// its template.
 func (d *database) changed(tx *sql.Tx) (changed []relation, err error) {
 	all := d.origin.relations
 	err = d.survey(tx, all, func(i, count int, hasNewRow bool) {
@@ -65,7 +80,11 @@ func (d *database) changed(tx *sql.Tx) (changed []relation, err error) {
 	return changed, err
 }
 
-// survey calls f with the index of each relation. Its queries are prepared in parts, since a refill makes the server plan those again that have its tables.
+// survey counts the rows of each relation in all. It calls f with the relation's index, the count,
+// and whether any row was written after the copy d was handed to its run.
+//
+// The counting queries are prepared in groups of 16 tables. Refilling a table makes the server plan
+// each query on that table again, and small groups keep that cheap.
 func (d *database) survey(tx *sql.Tx, all []relation, f func(i, count int, hasNewRow bool)) error {
 	const part = 16
 	var baseAge int

@@ -11,28 +11,43 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/testdb"
 )
 
-// A database is one that the test has created. It is a [op.Store].
+// A database is a PostgreSQL database that the test has created: either the template that Setup
+// fills, or the copy of the template that one run uses. It implements [op.Store].
 type database struct {
+	// server is the server that holds the database.
 	server *server
-	name   string
-	db     *sql.DB
-	// origin is set for a copy, and frozen for a template. base is the last transaction before a copy was handed out.
-	origin, frozen *template
-	base           int64
-
+	// name is the database's generated name, which needs no quotes in SQL.
+	name string
+	// db is the library's own connection pool for the database. It does not go through a proxy.
+	db *sql.DB
+	// origin is the template from which the database was copied, or nil if the database is not a
+	// copy.
+	origin *template
+	// frozen is set by Freeze, which turns the database into a template. It is nil before then.
+	frozen *template
+	// base is the ID of the server's last transaction before this copy was handed to its run. A row
+	// from a later transaction was written by the run.
+	base int64
+	// sessions holds the open client connections of all proxies for the database.
 	sessions testdb.Sessions[*session]
 
-	mu   sync.Mutex
+	// mu guards the fields below.
+	mu sync.Mutex
+	// pids holds the ID of each server process that has served a connection through a proxy.
 	pids map[int32]bool
-	// routines holds those of its template, and those that its clients have defined.
+	// routines holds the functions and procedures that the database has from its template, and the
+	// ones that clients have defined since.
 	routines routines
 }
 
+// newDatabase returns the state for a new use of the named database, which must exist on the server
+// before it is used. db is a connection pool for that database.
 func (s *server) newDatabase(name string, db *sql.DB) *database {
 	return &database{server: s, name: name, db: db, pids: map[int32]bool{}}
 }
 
-// create makes a copy of the named template, or an empty database.
+// create creates a database as a copy of the named template database. If template is "", the new
+// database is empty.
 func (s *server) create(template string) (*database, error) {
 	d := s.newDatabase(s.databases.NewName(), nil)
 	statement := "CREATE DATABASE " + d.name
@@ -52,19 +67,22 @@ func (s *server) create(template string) (*database, error) {
 	return d, nil
 }
 
+// dropLater closes the library's own connections to d, and drops the database in the background.
+// [server.close] waits for the drop, and returns any error.
 func (d *database) dropLater() {
 	d.db.Close()
 	d.server.databases.DropLater(d.name)
 }
 
-// sequences selects the ascending sequences of the service.
+// sequences is the query for the object ID, the maximum and the last value of each ascending
+// sequence that belongs to the service.
 const sequences = `
 	SELECT seqrelid, seqmax, coalesce(pg_sequence_last_value(seqrelid), seqstart) AS last
 	FROM pg_sequence JOIN pg_class c ON c.oid = seqrelid
 	WHERE seqincrement > 0 AND c.relpersistence <> 't' AND pg_has_role(c.relowner, 'USAGE')`
 
-// spreadSequences gives each a range of its own, far from small numbers.
-// A generated number then tells which column it came from.
+// spreadSequences advances each sequence to a range of 1,000 values that no other sequence uses,
+// far from small numbers. A generated ID in the final state then shows which sequence it came from.
 func (d *database) spreadSequences() error {
 	_, err := d.db.Exec(`
 		SELECT setval(seqrelid, least(greatest(last, next), greatest(last, seqmax - 1000))) FROM (
@@ -73,12 +91,15 @@ func (d *database) spreadSequences() error {
 	return err
 }
 
-// OffsetSequences advances each sequence within its range.
+// OffsetSequences advances each sequence by 500, so that this copy generates other IDs than the
+// other copies do. The IDs stay within the range that [database.spreadSequences] has given the
+// sequence.
 func (d *database) OffsetSequences() error {
 	_, err := d.db.Exec(`SELECT setval(seqrelid, last + 500) FROM (` + sequences + `) s WHERE last <= seqmax - 1000`)
 	return err
 }
 
+// MaxConnections returns the server's setting max_connections, which all databases share.
 func (d *database) MaxConnections() (n int, err error) {
 	err = d.server.admin.QueryRow("SHOW max_connections").Scan(&n)
 	return n, err

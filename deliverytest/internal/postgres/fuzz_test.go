@@ -19,7 +19,8 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/sqlscan"
 )
 
-// decisions returns everything that the proxy concludes from the text of a request, apart from the text for the trace.
+// decisions returns everything that the proxy concludes from the text of a request, apart from the
+// text for the trace.
 func decisions(sql string) string {
 	o, code := describe(sqlscan.Postgres(sql)), codeOf(sql)
 	return fmt.Sprintln(o.Kind, o.Name, o.Shape, o.IsMigration, isHousekeeping(code), createsSessionState(code),
@@ -111,7 +112,8 @@ func writtenTo(conn net.Conn) string { return conn.(*recorder).written.String() 
 // readerOf returns a reader of the given bytes.
 func readerOf(stream string) *bufio.Reader { return bufio.NewReader(strings.NewReader(stream)) }
 
-// wholeMessages returns the longest start of stream that consists of complete messages, encoded again.
+// wholeMessages returns the longest start of stream that consists of complete messages, encoded
+// again.
 func wholeMessages(stream string) string {
 	var whole []byte
 	for from := readerOf(stream); ; {
@@ -140,7 +142,7 @@ func FuzzRequests(f *testing.F) {
 	})
 }
 
-// FuzzResponses checks that, after the login, the client gets each complete message of the server unchanged.
+// FuzzResponses checks that the client gets each complete message of the server unchanged.
 func FuzzResponses(f *testing.F) {
 	ready := string(message('Z', "I"))
 	seeds := []string{
@@ -163,7 +165,8 @@ func FuzzResponses(f *testing.F) {
 	})
 }
 
-// FuzzStartup checks that no startup message for another database than the run's is passed to the server.
+// FuzzStartup checks that no startup message for another database than the run's is passed to the
+// server.
 func FuzzStartup(f *testing.F) {
 	startup := func(code uint32, parameters string) string {
 		return string(message(0, string(binary.BigEndian.AppendUint32(nil, code))+parameters)[1:])
@@ -185,7 +188,8 @@ func FuzzStartup(f *testing.F) {
 			if err != nil || binary.BigEndian.Uint32(got[4:]) == cancelRequest {
 				continue
 			}
-			// The server reads parameters up to an empty name, and takes the last value of a repeated name.
+			// The server reads parameters up to an empty name, and takes the last value of a
+			// repeated name.
 			database := ""
 			for fields := strings.Split(string(got[8:]), "\x00"); len(fields) > 1 && fields[0] != ""; fields = fields[2:] {
 				if fields[0] == "database" {

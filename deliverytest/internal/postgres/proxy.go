@@ -11,29 +11,39 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
-// A proxy connects the clients of one process to one database and no other.
+// A proxy connects the PostgreSQL clients of one process under test to the database of the run, and
+// to no other database. It implements [op.Client].
 type proxy struct {
 	*database
-	gate      op.Gate
+	// gate decides which of the process's statements get a fault.
+	gate op.Gate
+	// isStandIn is true if the process takes the proxy for a server that its own configuration
+	// names; see [proxy.StandIn].
 	isStandIn atomic.Bool
 }
 
+// Connect returns a proxy through which one process uses d. The proxy asks gate what to do with
+// each statement.
 func (d *database) Connect(gate op.Gate, _ *net.TCPAddr) op.Client {
 	return &proxy{database: d, gate: gate}
 }
 
+// urlOf returns the postgres:// URL with which a driver connects to the proxy client, which listens
+// at addr. If client is nil, the URL has no user and no database.
 func urlOf(client op.Client, addr string) string {
 	u := url.URL{Scheme: "postgres", Host: addr, RawQuery: "sslmode=disable"}
 	if x, ok := client.(*proxy); ok {
 		u.User = x.server.url.User
 		u.Path = "/" + x.name
 		if password, _ := u.User.Password(); password == "" {
-			u.User = url.UserPassword(u.User.Username(), "unused") // some configurations require one
+			u.User = url.UserPassword(u.User.Username(), "unused") // some programs reject a URL without a password
 		}
 	}
 	return u.String()
 }
 
+// Serve relays one client connection to the server. It returns when the connection has ended, and
+// the server has rolled back any open transaction.
 func (x *proxy) Serve(_ context.Context, client net.Conn) {
 	s := &session{proxy: x, client: client, socket: client, responsesEnded: make(chan struct{})}
 	x.sessions.Add(s)
@@ -43,6 +53,8 @@ func (x *proxy) Serve(_ context.Context, client net.Conn) {
 
 var _ op.Diagnoser = (*database)(nil)
 
+// WhyStuck returns a hint for the user if a client has connected but has sent nothing, as a MySQL
+// driver does. Otherwise it returns "".
 func (d *database) WhyStuck() string {
 	if d.sessions.Any(func(s *session) bool { return !s.hasSpoken.Load() }) {
 		return "A client waits for the server to speak first, as those of MySQL do. For that, set Database to mysqltest.Database"
@@ -50,16 +62,18 @@ func (d *database) WhyStuck() string {
 	return ""
 }
 
-// clients returns the sessions that the server has in d, apart from the test's own.
+// clients returns the server's process IDs for all client connections to d, apart from the
+// library's own connections.
 func (d *database) clients() ([]int32, error) {
 	return column[int32](d.db,
 		`SELECT pid FROM pg_stat_activity WHERE datname = $1 AND backend_type = 'client backend' AND application_name <> $2`,
 		d.name, d.server.databases.Prefix)
 }
 
+// IsBypassed reports whether a client is connected to d without going through a proxy.
 func (d *database) IsBypassed() (bool, error) {
 	pids, err := d.clients()
-	if d.sessions.Any(func(s *session) bool { return s.pid.Load() == 0 }) { // any of them may be that one
+	if d.sessions.Any(func(s *session) bool { return s.pid.Load() == 0 }) { // a session that is still logging in may own any of the pids
 		return false, err
 	}
 	d.mu.Lock()
@@ -67,6 +81,7 @@ func (d *database) IsBypassed() (bool, error) {
 	return slices.ContainsFunc(pids, func(pid int32) bool { return !d.pids[pid] }), err
 }
 
+// IsBlocked reports whether the session waits for a lock that another session holds.
 func (s *session) IsBlocked() (isBlocked bool, err error) {
 	query := fmt.Sprintf("SELECT cardinality(pg_blocking_pids(%d)) > 0", s.pid.Load())
 	if err = s.proxy.server.admin.QueryRow(query).Scan(&isBlocked); err != nil {

@@ -12,23 +12,33 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/sqlscan"
 )
 
-// This file keeps what a migration does to roles from outlasting the tests. A role belongs to the whole server.
+// This file keeps a migration's changes to roles from outlasting the tests. Dropping the run's
+// database would not undo them, because a role belongs to the whole server.
 //
-// One that a test creates gets a comment in the same transaction. All tests share it, so creating it again or
-// dropping it does nothing, and the last test to end drops it. Each holds a shared lock for as long as it needs roles.
-// The settings of any role are limited to the database of the run. Other changes to a role without the comment are refused.
+//   - A role that a test creates is marked with a comment, in the same transaction.
+//   - All tests share the marked roles, so creating a role again or dropping a role does nothing.
+//   - Each test holds a shared advisory lock while it needs roles. The last test to end drops the
+//     marked roles.
+//   - ALTER ROLE ... SET is limited to the database of the run.
+//   - Any other change to a role without the mark gets an error.
 
 const (
+	// roleComment is the SQL literal for the comment that marks a role as created by a test.
 	roleComment = `'deliverytest has created this role, and will drop it'`
-	isTestRole  = `shobj_description(oid, 'pg_authid') IS NOT DISTINCT FROM ` + roleComment
-	rolesLock   = `(1684368489, 1919904869)`
+	// isTestRole is an SQL condition on a row of pg_roles. It holds if a test has created the role.
+	isTestRole = `shobj_description(oid, 'pg_authid') IS NOT DISTINCT FROM ` + roleComment
+	// rolesLock is the argument list that identifies the advisory lock which a test holds while it
+	// uses roles.
+	rolesLock = `(1684368489, 1919904869)`
 )
 
 // mayConcernRoles matches all SQL that can create or change a role, and much other SQL. It only
 // spares most requests a closer look.
 var mayConcernRoles = regexp.MustCompile(`(?i)\b(?:ROLE|USER|GROUP|GRANT|REVOKE)\b`)
 
-// confineRoles returns sql with other statements in place of those that create or change roles.
+// confineRoles returns sql with each statement that creates, changes or drops a role replaced by a
+// statement whose effect cannot outlast the tests. If it replaces any statement, it also takes the
+// lock that keeps other tests from dropping roles.
 func (d *database) confineRoles(sql string) (string, error) {
 	if !mayConcernRoles.MatchString(sql) {
 		return sql, nil
@@ -100,7 +110,8 @@ func (d *database) foreignChanges(code sqlscan.Tokens) (conditions []string) {
 	return conditions
 }
 
-// hasForeign returns an SQL condition that holds if any of the named roles exists, and no test has created it.
+// hasForeign returns an SQL condition that holds if any of the named roles exists, and no test has
+// created it.
 func hasForeign(roles sqlscan.Tokens) string {
 	var names []string
 	for _, role := range roles {
@@ -113,11 +124,17 @@ func hasForeign(roles sqlscan.Tokens) string {
 	return "EXISTS (SELECT FROM pg_roles WHERE rolname IN (" + strings.Join(names, ", ") + ") AND NOT " + isTestRole + ")"
 }
 
-// roleBlock is the format of the block that runs a statement. It also takes the condition
-// for a refusal, whether the statement only creates a role, and the name of the database.
+// roleBlock is the format of a PL/pgSQL block that runs a statement about roles, and marks the
+// roles that the statement creates. The format's arguments are:
 //
-// Others may create roles meanwhile, so a new one counts only if the statement names it, or it is named after the database.
-// Setting the comment also locks a role, so that the tests which change it take turns.
+//   - the statement, as an SQL literal;
+//   - an SQL condition under which the block raises an error instead;
+//   - whether the statement only creates a role, so that the block may ignore an existing role;
+//   - the name of the run's database, as an SQL literal.
+//
+// Other clients may create roles at the same time. So a new role is marked only if the statement
+// names the role, or the role's name contains the database's name. The block first marks the named
+// test roles again, which locks them, so that tests which change the same role take turns.
 const roleBlock = `
 	DECLARE
 		script text := %[1]s;
@@ -145,11 +162,16 @@ const roleBlock = `
 	END`
 
 const (
-	isNamed  = `regexp_split_to_array(lower(rolname), '\W+') <@ words`
+	// isNamed is an SQL condition on a row of pg_roles, for use inside [roleBlock]. It holds if
+	// each word of the role's name occurs in the statement that the block runs.
+	isNamed = `regexp_split_to_array(lower(rolname), '\W+') <@ words`
+	// markRole is the PL/pgSQL statement inside [roleBlock] that marks the role found_role as
+	// created by a test.
 	markRole = `EXECUTE format('COMMENT ON ROLE %%I IS %%L', found_role, ` + roleComment + `);`
 )
 
-// useRoles keeps other tests from dropping roles, until s is closed.
+// useRoles takes the shared lock that keeps other tests from dropping the roles that tests have
+// created. The lock is held until s is closed.
 func (s *server) useRoles() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -161,8 +183,9 @@ func (s *server) useRoles() error {
 	return err
 }
 
-// sweepRoles drops the roles that tests have created, unless another test uses any.
-// One stays if s may not drop it, or if a database depends on it.
+// sweepRoles releases this test's lock on roles, and drops all roles that tests have created,
+// unless another test still holds the lock. A role stays if the test's user may not drop it, or if
+// a database depends on it.
 func (s *server) sweepRoles() error {
 	_, err := s.presence.ExecContext(context.Background(), `SELECT pg_advisory_unlock_all(); DO $$
 		DECLARE found_role name;

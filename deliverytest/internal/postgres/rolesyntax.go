@@ -64,7 +64,8 @@ func membership(code sqlscan.Tokens) (roles, members sqlscan.Tokens) {
 // that neither executes nor calls anything, they are only data.
 func mayRunStrings(code sqlscan.Tokens) bool { return code.Has("EXECUTE", "PERFORM", "CALL", "DO") }
 
-// stringEdge is the text of the Sign token that [withCodeOfStrings] puts at both ends of a string's code.
+// stringEdge is the text of the Sign token that [withCodeOfStrings] puts at both ends of a string's
+// code.
 const stringEdge = "'"
 
 // withCodeOfStrings returns code with each string that may be run as SQL replaced by the code in

@@ -8,12 +8,16 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/sqlscan"
 )
 
-// This file decides whether a request outside a transaction can be held before its commit.
+// This file decides whether a request that is sent outside a transaction can be held before its
+// commit. To hold a request, the proxy wraps it in a transaction, which works only if the request
+// does not end a transaction itself.
 
-// routines holds the names of the service's volatile functions and of its procedures, and whether each may end a transaction.
+// routines has a key for the name of each of the service's procedures and volatile functions, which
+// are the routines that may write. The value is true if the routine may commit or roll back.
 type routines map[string]bool
 
-// readRoutines leaves out what is written in C, such as the generators of UUIDs.
+// readRoutines returns the routines that the database has. It leaves out the functions that are
+// written in C, such as UUID generators, which are volatile but write nothing.
 func readRoutines(db *sql.DB) (routines, error) {
 	rows, err := db.Query(`
 		SELECT proname, CASE WHEN prokind = 'p' THEN prosrc ELSE '' END
@@ -32,7 +36,7 @@ func readRoutines(db *sql.DB) (routines, error) {
 		r[name] = false
 		bodies[name] = append(bodies[name], codeOf(body)...)
 	}
-	for hasGrown := true; hasGrown; { // a procedure may call one that commits
+	for hasGrown := true; hasGrown; { // repeat, since a procedure may call another procedure that commits
 		hasGrown = false
 		for name, body := range bodies {
 			if !r[name] && r.mayCommit(body) {
@@ -77,7 +81,8 @@ func definedRoutine(code sqlscan.Tokens) (name string, isProcedure bool) {
 	return nameOf(code.At(nameAt)), code[kindAt].Is("PROCEDURE")
 }
 
-// routinesAfter records the routines that a request defines, and returns all routines that d then has.
+// routinesAfter records the routines that a request defines, and returns all routines that d then
+// has.
 func (d *database) routinesAfter(code sqlscan.Tokens) routines {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -108,7 +113,9 @@ func (r routines) mayCommit(code sqlscan.Tokens) bool {
 	return commits
 }
 
-// canHold reports whether sql may write, and does the same within a transaction as outside one.
+// canHold reports whether the request with the given code may write, and behaves the same inside a
+// transaction as outside. Only such a request can be wrapped in a transaction and held before its
+// commit.
 func (r routines) canHold(code sqlscan.Tokens) (mayWrite bool) {
 	for _, s := range code.Statements() {
 		callsAny, commits := r.calls(s)

@@ -13,17 +13,20 @@ import (
 	"github.com/lib/pq"
 )
 
-// This file reads the data of the service.
+// This file reads the rows of the service's tables, for a snapshot of a run's state.
 
-// userTables selects the tables that hold the service's data. A partition is read through its parent.
+// userTables is the query for the object IDs of the tables that hold the service's data. It leaves
+// out partitions, whose rows are read through their parent table.
 const userTables = `
 	SELECT c.oid FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
 	WHERE c.relkind IN ('r', 'p') AND NOT c.relispartition AND n.nspname !~ '^(pg_|information_schema$)'
 		AND pg_has_role(c.relowner, 'USAGE')`
 
-// lockPatience limits the wait for a lock, which a transaction that the service has left open may hold.
+// lockTimeout limits how long [database.Rows] retries while a table is locked, for example by a
+// transaction that the service has left open.
 const lockTimeout = 30 * time.Second
 
+// Rows returns the rows of each of the service's tables as JSON objects, keyed by the table's name.
 func (d *database) Rows() (map[string][]string, error) {
 	if tables := d.readChanges(); tables != nil {
 		return tables, nil
@@ -36,8 +39,9 @@ func (d *database) Rows() (map[string][]string, error) {
 	}
 }
 
-// inSnapshot calls f in a transaction, which it rolls back unless f commits. That gives up
-// on a lock before the server could find a deadlock, and fail the service for it.
+// inSnapshot calls f in a REPEATABLE READ transaction, which it rolls back unless f commits. The
+// transaction waits at most 100 ms for a lock. It so gives up before the server could detect a
+// deadlock and abort one of the service's transactions.
 func (d *database) inSnapshot(f func(*sql.Tx) error) error {
 	tx, err := d.db.BeginTx(context.Background(), &sql.TxOptions{Isolation: sql.LevelRepeatableRead})
 	if err != nil {
@@ -50,8 +54,10 @@ func (d *database) inSnapshot(f func(*sql.Tx) error) error {
 	return f(tx)
 }
 
-// readChanges reads only the tables that differ from those of the template. It returns nil
-// if the schema does too, or after any error, which such a change may have caused.
+// readChanges returns the rows of all tables in a copy of a template, but queries only the tables
+// that differ from the template. It returns nil, so that the caller reads all tables, if d is no
+// copy, if the schema has changed, or after any error, which a change of the schema may have
+// caused.
 func (d *database) readChanges() (tables map[string][]string) {
 	if d.origin == nil || d.origin.relations == nil {
 		return nil
@@ -69,7 +75,9 @@ func (d *database) readChanges() (tables map[string][]string) {
 	return tables
 }
 
-// readAll lifts any row-level security that is forced on the owner, which locks those tables.
+// readAll queries all of the service's tables, and returns their rows. If a table forces row-level
+// security on its owner, readAll turns that off inside its own transaction, which locks the table
+// meanwhile.
 func (d *database) readAll() (map[string][]string, error) {
 	tables := map[string][]string{}
 	return tables, d.inSnapshot(func(tx *sql.Tx) error {
@@ -92,7 +100,8 @@ func (d *database) readAll() (map[string][]string, error) {
 	})
 }
 
-// readTables replaces the rows of the given tables in into.
+// readTables queries the given tables, and stores their rows as JSON objects in the map into, in
+// place of any earlier rows of these tables.
 func readTables(tx *sql.Tx, tables []relation, into map[string][]string) error {
 	queries, sources := make([]string, len(tables)), make([]string, len(tables))
 	for i, r := range tables {
@@ -108,12 +117,13 @@ func readTables(tx *sql.Tx, tables []relation, into map[string][]string) error {
 	})
 }
 
-// A querier is a pool or a transaction.
+// A querier runs SQL queries. It is a *sql.DB or a *sql.Tx.
 type querier interface {
 	Query(query string, args ...any) (*sql.Rows, error)
 }
 
-// eachRow calls f for each row of each statement in queries.
+// eachRow runs queries, which may be several statements with semicolons between them, and calls f
+// for each row of each result. It stops at the first error.
 func eachRow(db querier, queries string, f func(*sql.Rows) error, args ...any) error {
 	rows, err := db.Query(queries, args...)
 	if err != nil {
@@ -130,7 +140,7 @@ func eachRow(db querier, queries string, f func(*sql.Rows) error, args ...any) e
 	return rows.Err()
 }
 
-// column runs a query that has one column.
+// column runs a query whose result has one column, and returns the values in that column.
 func column[T any](db querier, query string, args ...any) (values []T, err error) {
 	err = eachRow(db, query, func(rows *sql.Rows) error {
 		values = append(values, *new(T))

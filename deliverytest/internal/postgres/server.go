@@ -21,17 +21,20 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/testdb"
 )
 
-// Variable names the environment variable that holds the URL of a server.
+// Variable names the environment variable in which a user can give the URL of a running PostgreSQL
+// server.
 const Variable = "DELIVERYTEST_POSTGRES"
 
-// howToStart ends the error for a machine without a server.
+// howToStart is the advice that ends the error message when no PostgreSQL server can be started.
 const howToStart = `Install PostgreSQL, or start it with
 
 	docker run -d --rm -p 127.0.0.1:5433:5432 -e POSTGRES_PASSWORD=test postgres:17 -c fsync=off
 
 and set ` + Variable + `=postgres://postgres:test@127.0.0.1:5433/postgres`
 
-// New returns what gives the runs of one test their databases. It looks for PostgreSQL only when the first is needed.
+// New returns the PostgreSQL backend for one test, which gives each of the test's runs its own
+// database. The backend connects to a server, or starts a server, only when the first database is
+// needed.
 func New() *op.Database {
 	p := &op.Database{Backend: op.Backend{Port: 5432}, URL: urlOf, Connect: connect}
 	op.OnServer(p, open, func(s *server) (op.Server, error) { return s.create("") }, (*server).close)
@@ -41,31 +44,44 @@ func New() *op.Database {
 	return p
 }
 
-// A server is one test's connection to PostgreSQL.
+// A server is one test's connection to a PostgreSQL server, on which the test creates its
+// databases.
 //
-// The names of its databases start with a random prefix, which is also the
-// application name of its sessions. So a database whose prefix no session has
-// was left by a killed test.
+// The names of the test's databases start with a random prefix, which is also the application name
+// of the test's own sessions. So if no session has the prefix of a database as its application
+// name, a killed test has left that database behind.
 type server struct {
-	url              *url.URL
-	network, address string
-	databases        *testdb.Registry
-	isTemporary      bool
-	// searchPath is that of its sessions, whatever a migration sets, since the names of tables depend on it.
+	// url is the URL with which the library connects to the server. It includes the password.
+	url *url.URL
+	// network is "tcp" or "unix".
+	network string
+	// address is the host and port, or the path of the socket, that a proxy dials.
+	address string
+	// databases names and drops the test's databases.
+	databases *testdb.Registry
+	// isTemporary is true if the test binary has started the server, so that nobody else uses it.
+	isTemporary bool
+	// searchPath is the server's default search_path. The library's own sessions keep it, whatever
+	// a migration sets, because the table names in a snapshot depend on it.
 	searchPath string
-	admin      *sql.DB
-	// presence keeps one session open.
+	// admin is a connection pool for the database in url. It creates and drops the other databases.
+	admin *sql.DB
+	// presence is a session that stays open while the test runs, to show other tests that the
+	// test's prefix is in use. It also holds the advisory lock on roles.
 	presence *sql.Conn
 
-	mu        sync.Mutex
+	// mu guards usesRoles.
+	mu sync.Mutex
+	// usesRoles is true once the test holds the advisory lock on roles; see [server.useRoles].
 	usesRoles bool
 }
 
-// temporaryURL is that of the server which the tests of a program share.
+// temporaryURL returns the URL of the temporary server that all tests in the test binary share. The
+// first call starts that server.
 var temporaryURL = sync.OnceValues(startTemporary)
 
-// open connects to the server that [Variable] names, or else to a temporary one,
-// and drops the databases and roles that killed tests have left there.
+// open connects to the server that the environment variable [Variable] names, or else to a
+// temporary server. It drops the databases and roles that killed tests have left on the server.
 func open() (*server, error) {
 	address := os.Getenv(Variable)
 	if address == "" {
@@ -101,10 +117,13 @@ func open() (*server, error) {
 	return s, nil
 }
 
-// advanceTransactions gives a new server the IDs of one that has run for a while. A small number is not taken for a generated one.
+// advanceTransactions is the statement that raises a new server's transaction ID to 2,000, as on a
+// server that has run for a while. A service may store transaction IDs, and the library does not
+// recognize a small number as a generated value.
 const advanceTransactions = `DO $$ BEGIN WHILE txid_current() < 2000 LOOP SET LOCAL synchronous_commit = off; COMMIT; END LOOP; END $$`
 
-// parse reads a URL. Its errors do not quote it, since it may hold a password.
+// parse returns a server that is not yet connected, for a postgres:// URL. Its errors do not quote
+// the URL, which may hold a password.
 func parse(address string) (*server, error) {
 	u, err := url.Parse(address)
 	if err != nil || u.Scheme != "postgres" && u.Scheme != "postgresql" {
@@ -132,7 +151,7 @@ func parse(address string) (*server, error) {
 	return s, nil
 }
 
-// connect returns a pool that does not go through a proxy.
+// connect returns a connection pool for the named database that does not go through a proxy.
 func (s *server) connect(database string) (*sql.DB, error) {
 	u := *s.url
 	u.Path = "/" + database
@@ -143,6 +162,7 @@ func (s *server) connect(database string) (*sql.DB, error) {
 	return connect(u.String())
 }
 
+// connect returns a connection pool for a postgres:// URL. It does not dial the server yet.
 func connect(url string) (*sql.DB, error) {
 	connector, err := pq.NewConnector(url)
 	if err != nil {
@@ -151,6 +171,8 @@ func connect(url string) (*sql.DB, error) {
 	return sql.OpenDB(connector), nil
 }
 
+// sweep drops the databases that killed tests of the same user have left on the server, and the
+// roles that no running test needs.
 func (s *server) sweep() error {
 	names, err := column[string](s.admin, `
 		SELECT datname FROM pg_database d
@@ -158,13 +180,15 @@ func (s *server) sweep() error {
 			AND NOT EXISTS (SELECT FROM pg_stat_activity WHERE application_name = substring(d.datname FROM '(.*)_'))`)
 	for _, name := range names {
 		if testdb.PrefixOf(name) != "" {
-			_ = s.drop(name) // another test may be sweeping too, and a later one will try again
+			_ = s.drop(name) // another test may be dropping it too; if not, a later test tries again
 		}
 	}
 	return cmp.Or(err, s.sweepRoles())
 }
 
-// drop forces sessions out only if it must, since the role may not do that to a worker of autovacuum.
+// drop drops the named database. It uses FORCE, which terminates the database's sessions, only if a
+// plain drop has failed, because the test's user may not be allowed to terminate an autovacuum
+// worker.
 func (s *server) drop(name string) (err error) {
 	for _, option := range []string{"", " WITH (FORCE)", ""} {
 		if _, err = s.admin.Exec("DROP DATABASE IF EXISTS " + name + option); err == nil {
@@ -174,6 +198,8 @@ func (s *server) drop(name string) (err error) {
 	return err
 }
 
+// close waits until the test's databases are dropped, drops any roles that no other test needs, and
+// closes the connections to the server.
 func (s *server) close() error {
 	err := s.databases.Wait()
 	if s.usesRoles {

@@ -21,51 +21,76 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/testdb"
 )
 
-// This file carries one connection through the proxy.
+// This file relays one client connection through the proxy.
 //
-// The messages of a client are collected up to the one after which it waits: Query, or Sync
-// in the extended protocol. The server ends its answer to each such request with ReadyForQuery.
-// A request that executes something is a statement, and the gate decides about it. One that
-// is to fail is replaced by a query that raises an error, so that the server itself aborts
-// the transaction. Closing the connection would not do, since database/sql then tries another.
-// One that is to be held before its commit is put into a transaction that the client does not see.
-// For an answer that is to be lost, and at the start of an outage, the connection is reset. Unlike its orderly end,
-// that makes no driver repeat the statement by itself. None does so in a transaction, so there an outage closes it, as a server's crash does.
+// The proxy collects a client's messages up to the message after which the client waits: Query, or
+// Sync in the extended protocol. These messages are one request, and the server ends its response
+// to each request with ReadyForQuery. If a request executes a statement, the gate gives a verdict
+// on it:
+//
+//   - To fail a statement, the proxy sends a query that raises an error in its place, so that the
+//     server itself aborts the transaction. Closing the connection would not work, because
+//     database/sql would retry on another connection.
+//   - To hold a statement before its commit, the proxy wraps it in a transaction that the client
+//     does not see.
+//   - To lose a response, or to start an outage, the proxy resets the TCP connection. After an
+//     orderly close, a driver might repeat the statement by itself. No driver repeats a statement
+//     inside a transaction, so there an outage closes the connection normally, as a server's
+//     crash does.
 
-// A session is the connection of one client.
+// A session is one client's connection through the proxy to the PostgreSQL server.
 type session struct {
-	proxy          *proxy
-	client, server net.Conn
-	// socket is client without any TLS. holdsState reports whether it has begun to listen, or has taken a lock for the session.
-	socket     net.Conn
+	// proxy is the proxy that has accepted the connection.
+	proxy *proxy
+	// client is the connection to the client, inside any TLS.
+	client net.Conn
+	// server is the connection to the PostgreSQL server.
+	server net.Conn
+	// socket is the TCP connection to the client, below any TLS. The proxy resets it to inject a
+	// fault.
+	socket net.Conn
+	// holdsState is true once the client has sent LISTEN or taken a session-level advisory lock. A
+	// simulated outage ends such a session even if it is idle.
 	holdsState atomic.Bool
-	// hasSpoken reports whether the client has sent anything, and isInTx whether the last answer has left a transaction open.
-	hasSpoken, isInTx atomic.Bool
-	// answersEnded is closed when the server has closed the connection.
+	// hasSpoken is true once the client has sent its first bytes or closed the connection.
+	hasSpoken atomic.Bool
+	// isInTx is true if the server's last response has left a transaction open.
+	isInTx atomic.Bool
+	// responsesEnded is closed when the server has closed its end of the connection.
 	responsesEnded chan struct{}
-	pid            atomic.Int32
+	// pid is the ID of the server process for this session, or 0 until the server has reported it.
+	pid atomic.Int32
 
+	// mu guards pending.
 	mu sync.Mutex
-	// pending holds the requests without an answer, oldest first.
+	// pending holds the requests whose responses are not yet complete, oldest first.
 	pending []*exchange
 }
 
-// An exchange is a request that the server has been sent.
+// An exchange is a request that has been sent to the server and waits for its response.
 type exchange struct {
-	// hidden lists the types of the messages in its answer that the client does not get.
+	// hidden lists the types of the response's messages that the client must not get, one byte
+	// each. For example, "Z" hides ReadyForQuery.
 	hidden string
-	after  op.After
-	// verdict gets the result of after.
+	// after reports the complete response to the gate, and returns the gate's verdict on the
+	// response.
+	after op.After
+	// verdict receives the result of the call of after.
 	verdict chan op.Verdict
 }
 
-// The codes that a client may send in place of the protocol's version.
+// A client's first message may have one of these codes in place of the protocol version.
 const (
+	// cancelRequest asks the server to cancel the statement that runs on another connection.
 	cancelRequest = 80877102
-	sslRequest    = 80877103
-	gssRequest    = 80877104
+	// sslRequest asks the server to switch to TLS.
+	sslRequest = 80877103
+	// gssRequest asks the server to switch to GSSAPI encryption.
+	gssRequest = 80877104
 )
 
+// serve connects the client to the server, and relays messages until either side closes the
+// connection. It then reports each request that is still pending to the gate as failed.
 func (s *session) serve() {
 	from := bufio.NewReader(s.client)
 	startup, isOwn, err := s.readStartup(from)
@@ -93,19 +118,23 @@ func (s *session) serve() {
 	if err == nil {
 		s.carryRequests(from)
 	}
-	// The server closes its end after it has rolled back. One that is busy does not notice, so the wait has a limit.
+	// Wait for the server to close its end, which it does after rolling back. A server that is busy
+	// with a statement does not notice that the client has gone, so the wait has a limit.
 	s.server.(interface{ CloseWrite() error }).CloseWrite()
 	s.server.SetReadDeadline(time.Now().Add(10 * time.Second))
 	<-s.responsesEnded
 	s.isInTx.Store(false)
-	s.expect(s.housekeeping(), "") // so the gate learns that any transaction is over
+	s.expect(s.housekeeping(), "") // tells the gate that any open transaction has ended
 	for len(s.pending) > 0 {
 		s.reportResponse(last)
 		last.Remark = ""
 	}
 }
 
-// readStartup returns the first message that is meant for the server. isOwn reports whether that has the user of the test, for whom the proxy must log in.
+// readStartup negotiates encryption with the client, and returns the startup message or cancel
+// request to send to the server. It fails if the client may not use the database that it asks for.
+// isOwn is true if the message now names the test's user in place of the client's user, so that the
+// proxy must log in.
 func (s *session) readStartup(from *bufio.Reader) (startup []byte, isOwn bool, err error) {
 	refuse := func(why string) ([]byte, bool, error) {
 		s.proxy.gate.Refuse(why)
@@ -142,7 +171,7 @@ func (s *session) readStartup(from *bufio.Reader) (startup []byte, isOwn bool, e
 		switch database := parameter(startup[8:], "database"); {
 		case database == s.proxy.name:
 			return startup, false, nil
-		case strings.HasPrefix(database, testdb.NameStart): // the pool of an earlier run, whose port this was
+		case strings.HasPrefix(database, testdb.NameStart): // the client belongs to an earlier run that had the same port
 			return nil, false, io.EOF
 		case s.proxy.isStandIn.Load():
 			return s.proxy.ownStartup(startup), true, nil
@@ -165,6 +194,8 @@ func parameter(list []byte, name string) (value string) {
 	return value
 }
 
+// carryRequests reads the client's messages, groups them into requests, and sends each request on
+// with [session.send]. It returns when the client has gone, or the session must end.
 func (s *session) carryRequests(from *bufio.Reader) {
 	prepared, portals := map[string]string{}, map[string]string{}
 	var request []byte
@@ -218,7 +249,8 @@ func (s *session) carryRequests(from *bufio.Reader) {
 	}
 }
 
-// confined returns the message that the server gets for m, which has sql at an offset.
+// confined returns the Query or Parse message m with its statements about roles replaced; see
+// [database.confineRoles]. sql is the SQL text in m, and at is the offset of that text.
 func (s *session) confined(m []byte, at int, sql []byte) ([]byte, error) {
 	text, err := s.proxy.confineRoles(string(sql))
 	if text == string(sql) {
@@ -227,7 +259,8 @@ func (s *session) confined(m []byte, at int, sql []byte) ([]byte, error) {
 	return message(m[0], string(m[5:at])+text+string(m[at+len(sql):])), err
 }
 
-// send passes on a request that executes sql, or what the gate wants in its place.
+// send asks the gate about a request that executes sql, and carries out the verdict. request holds
+// the client's messages for the request. An error ends the session.
 func (s *session) send(request []byte, sql string) error {
 	raise := func(first, text string) []byte {
 		return message('Q', first+"DO $$ BEGIN RAISE '"+text+"' USING ERRCODE = 'insufficient_resources'; END $$\x00")
@@ -286,14 +319,16 @@ func (s *session) send(request []byte, sql string) error {
 	}
 }
 
-// housekeeping tells the gate of a request that is no statement.
+// housekeeping tells the gate of a request that gets no fault, such as a ping. The caller must call
+// the returned function with the request's response.
 func (s *session) housekeeping() op.After {
 	_, after := s.proxy.gate.Before(op.Operation{Kind: op.Housekeeping, Session: s})
 	return after
 }
 
-// hold runs a request in a transaction, and commits that when after has returned. The client
-// gets one ReadyForQuery at the end, and before that any error of the commit.
+// hold runs an autocommit request inside a transaction, and commits the transaction only when the
+// call of after has returned. The client sees any error of the commit, and then a single
+// ReadyForQuery, as if there had been no such transaction.
 func (s *session) hold(request []byte, after op.After) error {
 	s.expect(op.Unchanged, "12C3Z")
 	x := s.expect(after, "Z")
@@ -310,8 +345,9 @@ func (s *session) hold(request []byte, after op.After) error {
 	return net.ErrClosed
 }
 
-// command returns a request for sql. Unlike a Query, it leaves the client's unnamed prepared statement alone.
-// The types of the messages in its answer are 1, 2, C, 3 and Z.
+// command returns the messages that execute sql in the extended protocol. A Query message would
+// destroy the client's unnamed prepared statement, and these messages do not. The server responds
+// with messages of the types 1, 2, C, 3 and Z.
 func command(sql string) []byte {
 	const name = "deliverytest\x00"
 	return slices.Concat(
@@ -319,7 +355,9 @@ func command(sql string) []byte {
 		message('E', "\x00\x00\x00\x00\x00"), message('C', "S"+name), message('S', ""))
 }
 
-// expect adds a request to those that are pending.
+// expect appends a request to the session's pending requests, before the request is sent. after is
+// called with the response, and hidden lists the types of the response's messages that the client
+// must not get.
 func (s *session) expect(after op.After, hidden string) *exchange {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -328,13 +366,16 @@ func (s *session) expect(after op.After, hidden string) *exchange {
 	return x
 }
 
+// write records a request as pending with [session.expect], and sends the request to the server.
 func (s *session) write(request []byte, after op.After, hidden string) error {
 	s.expect(after, hidden)
 	_, err := s.server.Write(request)
 	return err
 }
 
-// carryAnswers reads until the server closes the connection, even if the client has gone. It returns the remark on any last error.
+// carryResponses relays the server's messages to the client, and reports each complete response to
+// the gate. It reads until the server closes the connection, even if the client has gone. If the
+// last, incomplete response has an error, carryResponses returns the trace's remark on that error.
 func (s *session) carryResponses(from *bufio.Reader) string {
 	to := bufio.NewWriter(s.client)
 	var response op.Response
@@ -365,7 +406,7 @@ func (s *session) carryResponses(from *bufio.Reader) string {
 			_, text, _ := strings.Cut(string(m), "\x00M")
 			text, _, _ = strings.Cut(text, "\x00")
 			switch {
-			case !isReady: // the service would take this for a fault of the test
+			case !isReady: // the login has failed, which the service would take for an injected fault
 				s.proxy.gate.Refuse("PostgreSQL refuses a connection: " + text)
 			case text != op.InjectedFailure:
 				response.Remark = "PostgreSQL answers: " + text
@@ -389,7 +430,8 @@ func (s *session) carryResponses(from *bufio.Reader) string {
 	}
 }
 
-// answered tells the gate that the oldest request is over, if there is one, and returns the verdict on its answer.
+// reportResponse reports the response of the oldest pending request to the gate, and returns the
+// gate's verdict on that response. It returns Pass if no request is pending.
 func (s *session) reportResponse(response op.Response) op.Verdict {
 	s.mu.Lock()
 	if len(s.pending) == 0 {
@@ -404,7 +446,8 @@ func (s *session) reportResponse(response op.Response) op.Verdict {
 	return verdict
 }
 
-// readMessage returns a message with its type and size.
+// readMessage reads one message of PostgreSQL's protocol, and returns it with its five-byte header,
+// which holds its type and its size.
 func readMessage(from *bufio.Reader) ([]byte, error) {
 	head, err := from.Peek(5)
 	if err != nil {
@@ -417,11 +460,13 @@ func readMessage(from *bufio.Reader) ([]byte, error) {
 	return testdb.AppendRead(nil, from, 1+int(size))
 }
 
+// message encodes a message of PostgreSQL's protocol that has the given type byte and body.
 func message(kind byte, body string) []byte {
 	return append(binary.BigEndian.AppendUint32([]byte{kind}, uint32(4+len(body))), body...)
 }
 
-// firstInteger returns the 32-bit integer with which the body of the message m starts, or 0 if the body is too short.
+// firstInteger returns the 32-bit integer with which the body of the message m starts, or 0 if the
+// body is too short.
 func firstInteger(m []byte) uint32 {
 	if len(m) < 9 {
 		return 0

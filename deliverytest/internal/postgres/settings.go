@@ -7,8 +7,9 @@ import (
 	"github.com/lib/pq"
 )
 
-// readSettings returns the statements that give another database the settings of this one, which
-// a copy does not get by itself. Each lacks that database's name, between its two strings.
+// readSettings returns the ALTER statements that give another database the settings of the database
+// db, which CREATE DATABASE ... TEMPLATE does not copy. Each statement comes in two parts, and the
+// other database's name belongs between the parts.
 func readSettings(db *sql.DB) (statements [][2]string, err error) {
 	rows, err := db.Query(`
 		SELECT CASE WHEN setrole = 0 THEN '' ELSE 'ROLE ' || setrole::regrole || ' IN ' END, unnest(setconfig)
@@ -26,7 +27,7 @@ func readSettings(db *sql.DB) (statements [][2]string, err error) {
 		isList := name == "search_path" || name == "temp_tablespaces" || strings.HasSuffix(name, "_preload_libraries")
 		if !isList {
 			value = pq.QuoteLiteral(value)
-		} else if value == `""` { // the names in a list are quoted already, but SQL has no empty one
+		} else if value == `""` { // a list's names are quoted already, but SQL allows no empty name
 			value = "''"
 		}
 		statements = append(statements, [2]string{"ALTER " + role + "DATABASE ", " SET " + pq.QuoteIdentifier(name) + " = " + value})

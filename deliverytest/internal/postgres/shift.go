@@ -10,19 +10,22 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/timeshift"
 )
 
-// This file lets time pass in a database.
+// This file simulates the passing of time by moving the timestamps in a database back.
 
-// ShiftTimes moves the times of the last day and of the future back, unless they are among fixed. An integer that
-// is no part of a key counts as a time if it is a Unix time of the last day or the next week, in any unit.
-// No trigger runs, and a column is left alone if a constraint forbids the change.
+// ShiftTimes subtracts the duration by from each stored time that lies in the last day or in the
+// future, except for the times in fixed. An integer column counts too, unless it is part of a key:
+// its values are shifted if they are Unix times of the last day or the next week, in seconds,
+// milliseconds, microseconds or nanoseconds. No trigger runs, and a column stays as it is if a
+// constraint forbids the change.
 func (d *database) ShiftTimes(by time.Duration, fixed []time.Time) error {
 	_, err := d.db.Exec(`SET lock_timeout = '30s'; DO ` + pq.QuoteLiteral(fmt.Sprintf(shiftBlock,
 		pq.QuoteLiteral(timestampShift(by, fixed)), pq.QuoteLiteral(integerShift(by, fixed, time.Now())))))
 	return err
 }
 
-// A shift is an expression for what to subtract from the column %1$I. It is NULL for a value that is to stay.
-
+// timestampShift returns the SQL expression for the interval to subtract from a timestamp column.
+// The expression is NULL for a value that must stay. It has the placeholder %1$I for the column's
+// name, which PostgreSQL's function format fills in.
 func timestampShift(by time.Duration, fixed []time.Time) string {
 	var texts []string
 	for _, t := range fixed {
@@ -32,6 +35,9 @@ func timestampShift(by time.Duration, fixed []time.Time) string {
 		timeshift.Past/time.Second, strings.Join(texts, ","), by/time.Second)
 }
 
+// integerShift returns the SQL expression for the amount to subtract from an integer column that
+// may hold Unix times. The expression is NULL for a value that must stay. It has the placeholder
+// %1$I for the column's name, which PostgreSQL's function format fills in.
 func integerShift(by time.Duration, fixed []time.Time, now time.Time) string {
 	shift := "CASE"
 	for _, r := range timeshift.Ranges(by, fixed, now) {
@@ -44,7 +50,9 @@ func integerShift(by time.Duration, fixed []time.Time, now time.Time) string {
 	return shift + " END"
 }
 
-// ageBlock is the format of the block that does the work, given the shifts for timestamps and integers.
+// shiftBlock is the format of the PL/pgSQL block that shifts the times in all tables, with triggers
+// and row-level security turned off meanwhile. Its arguments are the results of [timestampShift]
+// and [integerShift], as SQL literals.
 const shiftBlock = `
 	DECLARE
 		col record;

@@ -14,42 +14,62 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/testdb"
 )
 
-// This file gives each run a copy of a frozen database.
+// This file gives each run its own copy of the template database, which Setup has filled.
 //
-// A new copy costs far more than a run does. So a used one is refilled: each table that has changed is truncated, and gets its first rows
-// again, in their order. It is dropped instead if its schema has changed, or if it does not then read just as the template does.
+// Creating a database takes far longer than a run does. So a used copy is refilled for the next
+// run: each changed table is truncated, and gets the template's rows again, in their original
+// order. A used copy is dropped instead if its schema has changed, or if its rows differ from the
+// template's rows after the refill.
 
-// A template holds what Freeze has read. Only its last fields change.
+// A template holds what [database.Freeze] has read from the template database, in order to create
+// and refill copies. Only the field refilled changes afterwards.
 type template struct {
+	// routines holds the template's functions and procedures that may write.
 	routines routines
+	// settings holds the statements that give a copy the template's settings; see [readSettings].
 	settings [][2]string
-	// relations is nil if the changed ones cannot be told from the others.
+	// relations lists the template's tables and system catalogs. It is nil if row-level security
+	// makes it impossible to find out which tables a run has changed.
 	relations []relation
-	rows      map[string][]string
-	// arrays holds the rows of each table that can be refilled, as a literal. referrers holds the tables whose foreign keys lead to each.
-	arrays      map[int64]string
-	referrers   map[int64][]int64
+	// rows holds the rows of each table as JSON objects, keyed by the table's name.
+	rows map[string][]string
+	// arrays holds the rows of each table that can be refilled, as the text of an SQL array. The
+	// key is the table's object ID.
+	arrays map[int64]string
+	// referrers maps a table's object ID to the IDs of the tables whose foreign keys refer to that
+	// table.
+	referrers map[int64][]int64
+	// hasTriggers lists the object IDs of the tables with triggers, which a refill must disable.
 	hasTriggers []int64
-	// lastValues holds those of the sequences.
+	// lastValues maps each sequence's object ID to its last value. The map is nil if the template's
+	// copies cannot be refilled.
 	lastValues map[int64]sql.NullInt64
 
+	// refilled holds the used copies that have been refilled, and are ready for another run.
 	refilled testdb.Pool[database]
 }
 
-// mostRows is the number of rows from which a new copy is quicker than a refill.
+// maxRefillRows is the largest number of rows that a refill inserts. With more rows, creating a new
+// copy of the database is faster.
 const maxRefillRows = 10000
 
-// spares has an element for each refilled copy of any test, since each keeps a connection.
+// spares is a semaphore with an element for each refilled copy that waits for a run, in any test of
+// the binary. It limits the number of these copies, because each keeps a connection to the server
+// open.
 var spares = make(chan struct{}, 8)
 
-// hindersRefill finds what a refill would set off or miss: unusual triggers, rules, inheritance, and data outside plain tables.
+// hindersRefill is the query that reports whether a database has anything that a refill would set
+// off or miss: triggers that are disabled, replica-only, always on or on partitioned tables, event
+// triggers, rules, table inheritance, materialized views or foreign tables.
 const hindersRefill = `SELECT
 	EXISTS (SELECT FROM pg_trigger JOIN pg_class c ON c.oid = tgrelid WHERE tgenabled <> 'O' OR NOT tgisinternal AND (relispartition OR relkind = 'p'))
 	OR EXISTS (SELECT FROM pg_class WHERE relkind IN ('m', 'f') OR relkind = 'r' AND (relhasrules OR relhassubclass))
 	OR EXISTS (SELECT FROM pg_event_trigger)`
 
+// Freeze turns d into a template after Setup has filled it. From then on, only Copy and Close may
+// be called on d.
 func (d *database) Freeze() (err error) {
-	defer d.db.Close() // a template must have no session
+	defer d.db.Close() // the server copies a database only if nobody is connected to it
 	t := &template{arrays: map[int64]string{}, referrers: map[int64][]int64{}}
 	if err := d.spreadSequences(); err != nil {
 		return err
@@ -77,6 +97,8 @@ func (d *database) Freeze() (err error) {
 	return t.prepareRefills(d.db)
 }
 
+// prepareRefills reads what a refill needs from the template database db: the rows of the small
+// tables, and the triggers, sequences and foreign keys.
 func (t *template) prepareRefills(db *sql.DB) (err error) {
 	var queries []string
 	for _, r := range t.relations {
@@ -109,7 +131,8 @@ func (t *template) prepareRefills(db *sql.DB) (err error) {
 	})
 }
 
-// readLastValues has no value for a sequence that was never used.
+// readLastValues returns the last value of each sequence, keyed by the sequence's object ID. The
+// value is NULL for a sequence that has never been used.
 func readLastValues(db querier) (map[int64]sql.NullInt64, error) {
 	values := map[int64]sql.NullInt64{}
 	const query = "SELECT seqrelid, pg_sequence_last_value(seqrelid) FROM pg_sequence WHERE has_sequence_privilege(seqrelid, 'USAGE')"
@@ -121,6 +144,8 @@ func readLastValues(db querier) (map[int64]sql.NullInt64, error) {
 	})
 }
 
+// Copy returns a database with the content of the template d, for one run. It reuses a refilled
+// copy if there is one, and otherwise creates a database.
 func (d *database) Copy() (_ op.Store, err error) {
 	t := d.frozen
 	c := t.takeRefilled()
@@ -138,6 +163,7 @@ func (d *database) Copy() (_ op.Store, err error) {
 	return c, nil
 }
 
+// newCopy creates a database with the content and the settings of the template d.
 func (d *database) newCopy() (*database, error) {
 	c, err := d.server.create(d.name)
 	if err != nil {
@@ -152,7 +178,8 @@ func (d *database) newCopy() (*database, error) {
 	return c, nil
 }
 
-// Close keeps a copy that can be refilled, and drops any other database.
+// Close ends the use of d. If d is a copy that can be refilled, Close keeps it for another run, and
+// otherwise drops it in the background. Closing a template also drops the copies that were kept.
 func (d *database) Close() error {
 	if t := d.frozen; t != nil {
 		for _, c := range t.refilled.Close() {
@@ -166,14 +193,15 @@ func (d *database) Close() error {
 	return nil
 }
 
-// keep reports whether t has refilled c for another run.
+// keep tries to refill the used copy c and to keep it for another run, and reports whether that has
+// succeeded. If not, the caller must drop c.
 func (t *template) keep(c *database) (isKept bool) {
 	select {
 	case spares <- struct{}{}:
 	default:
 		return false
 	}
-	if t.lastValues != nil && t.refill(c) == nil { // whatever the error, a new copy will do
+	if t.lastValues != nil && t.refill(c) == nil { // after any error, the next run gets a new copy
 		isKept = t.refilled.Put(c.server.newDatabase(c.name, c.db))
 	}
 	if !isKept {
@@ -182,6 +210,8 @@ func (t *template) keep(c *database) (isKept bool) {
 	return isKept
 }
 
+// takeRefilled removes a refilled copy from the template's pool and returns it, or returns nil if
+// the pool is empty.
 func (t *template) takeRefilled() *database {
 	c := t.refilled.Take()
 	if c != nil {
@@ -190,8 +220,13 @@ func (t *template) takeRefilled() *database {
 	return c
 }
 
+// errNoRefill says that a used copy cannot be restored to the content of its template, and must be
+// dropped.
 var errNoRefill = errors.New("the copy cannot be refilled")
 
+// refill restores the rows and sequences of the used copy c to their state in the template, and
+// checks the restored rows. It fails if a client is still connected to c, or if the schema or the
+// settings of c have changed.
 func (t *template) refill(c *database) error {
 	clients, err := c.clients()
 	if settings, other := readSettings(c.db); len(clients) > 0 || !slices.Equal(settings, t.settings) || err != nil || other != nil {
@@ -217,7 +252,9 @@ func (t *template) refill(c *database) error {
 	})
 }
 
-// withReferrers adds the tables that must be truncated together with the given ones.
+// withReferrers returns the tables in stale, plus each table that refers to any of them through a
+// chain of foreign keys. PostgreSQL truncates a table only together with the tables that refer to
+// it.
 func (t *template) withReferrers(stale []relation) []relation {
 	for i := 0; i < len(stale); i++ {
 		for _, r := range t.relations {
@@ -229,13 +266,15 @@ func (t *template) withReferrers(stale []relation) []relation {
 	return stale
 }
 
-// refillTables inserts all rows in one statement, at whose end the foreign keys hold.
+// refillTables truncates the tables in stale, and inserts the template's rows with the triggers
+// disabled. It inserts all rows in one statement, because foreign keys are checked at the end of a
+// statement, so that the order of the tables does not matter.
 func (t *template) refillTables(tx *sql.Tx, stale []relation) error {
 	var names, inserts []string
 	var disable, enable string
 	rows := 0
 	for i, r := range stale {
-		array, canRefill := t.arrays[r.oid] // a catalog has none
+		array, canRefill := t.arrays[r.oid] // a changed system catalog cannot be refilled
 		rows += r.count
 		if !canRefill || rows > maxRefillRows {
 			return errNoRefill
@@ -262,12 +301,13 @@ func (t *template) refillTables(tx *sql.Tx, stale []relation) error {
 	return err
 }
 
+// resetSequences sets each sequence that a run has advanced back to its last value in the template.
 func (t *template) resetSequences(tx *sql.Tx) error {
 	now, err := readLastValues(tx)
 	maps.DeleteFunc(now, func(oid int64, last sql.NullInt64) bool { return last == t.lastValues[oid] })
 	var resets string
 	for oid := range now {
-		if !t.lastValues[oid].Valid { // its first value is not known
+		if !t.lastValues[oid].Valid { // the template has never used the sequence, so there is no value to restore
 			return errNoRefill
 		}
 		resets += fmt.Sprintf("SELECT setval(%d, %d);", oid, t.lastValues[oid].Int64)

@@ -8,7 +8,8 @@ import (
 	"testing"
 )
 
-// A used copy must read as it is, and the next one must be just like a new one, whether or not it is the same database.
+// TestRefill checks that Rows sees all changes to a used copy, and that the next copy behaves like
+// a new database, whether the used copy was refilled or dropped.
 func TestRefill(t *testing.T) {
 	if testing.Short() {
 		t.Skip("it needs a server")
@@ -42,7 +43,7 @@ func TestRefill(t *testing.T) {
 	if err := template.Freeze(); err != nil {
 		t.Fatal(err)
 	}
-	// use runs statements on a copy, and returns its name and its rows.
+	// use runs statements on a copy of the template, and returns the copy's name and rows.
 	use := func(statements string) (string, map[string][]string) {
 		t.Helper()
 		store, err := template.Copy()

@@ -13,6 +13,9 @@ import (
 
 // This file starts a temporary PostgreSQL server for a test binary that is not given a server.
 
+// settings is the format of the temporary server's configuration file, and takes the directory for
+// the server's Unix socket. The settings turn off TCP and all durability, which makes the server
+// faster.
 const settings = `
 listen_addresses = ''
 unix_socket_directories = '%s'
@@ -26,7 +29,8 @@ autovacuum = off
 jit = off
 `
 
-// installed lists where packages put the server's programs, if not in PATH.
+// installed lists glob patterns for the directories outside PATH in which packages install
+// PostgreSQL's programs.
 var installed = []string{
 	"/usr/lib/postgresql/*/bin", "/usr/pgsql-*/bin", "/usr/local/pgsql/bin",
 	"/opt/homebrew/opt/postgresql*/bin", "/usr/local/opt/postgresql*/bin", "/Applications/Postgres.app/Contents/Versions/latest/bin",
@@ -69,7 +73,7 @@ func startCluster(server *temporary.Server, initdb string) error {
 	if err := os.WriteFile(filepath.Join(data, "postgresql.auto.conf"), fmt.Appendf(nil, settings, server.Dir()), 0o600); err != nil {
 		return err
 	}
-	isReady := func() bool { // pg_ctl waits for the same line
+	isReady := func() bool { // the server writes its status into its PID file
 		status, _ := os.ReadFile(filepath.Join(data, "postmaster.pid"))
 		return strings.Contains(string(status), "\nready")
 	}

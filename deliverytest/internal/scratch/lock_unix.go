@@ -7,14 +7,18 @@ import (
 	"syscall"
 )
 
+// lock opens dir and takes an exclusive flock on it. The lock lasts until the returned file is
+// closed.
 func lock(dir string) (*os.File, error) {
 	f, err := os.Open(dir)
 	if err == nil {
-		_ = syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB) // on a file system without locks, isLocked always holds
+		_ = syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB) // if the file system has no locks, isLocked always reports true
 	}
 	return f, err
 }
 
+// isLocked reports whether any process holds the flock on dir. It also returns true if it cannot
+// find out.
 func isLocked(dir string) bool {
 	f, err := os.Open(dir)
 	if err != nil {

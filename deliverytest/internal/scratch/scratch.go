@@ -1,6 +1,8 @@
-// Package scratch makes temporary directories that a later test removes if their own is killed.
+// Package scratch creates temporary directories that do not pile up when tests are killed: a later
+// test removes the directories that a killed test has left.
 //
-// A directory is locked while it is in use, and the system ends the lock with the process.
+// A directory is locked while it is in use, and the operating system releases the lock when the
+// process ends. So an unlocked directory is abandoned.
 package scratch
 
 import (
@@ -12,13 +14,16 @@ import (
 	"time"
 )
 
-// marker names a file that is written once the directory is locked.
+// marker names the file that [New] creates in a directory after locking it. Without the marker,
+// [Sweep] could take a new directory that is not yet locked for an abandoned directory.
 const marker = ".locked"
 
-// A Dir is a temporary directory.
+// A Dir is a temporary directory that is locked while it is in use.
 type Dir struct {
+	// Path is the directory's path.
 	Path string
-	// Lock keeps the directory while it is open, also in a process that has inherited it.
+	// Lock is the open file that holds the directory's lock. [Sweep] spares the directory while
+	// this process, or a child process that has inherited the file, keeps the file open.
 	Lock *os.File
 }
 
@@ -41,7 +46,9 @@ func New(parent, kind string) (*Dir, error) {
 	return d, nil
 }
 
-// NearRoot returns a parent whose path leaves room for that of a Unix socket.
+// NearRoot returns a directory for temporary files whose path is short enough for a Unix socket in
+// a subdirectory, since a socket's path is limited to about 100 bytes. It returns os.TempDir, or
+// /tmp if os.TempDir is too long.
 func NearRoot() string {
 	if dir := os.TempDir(); len(dir) <= 60 || runtime.GOOS == "windows" {
 		return dir
@@ -49,15 +56,17 @@ func NearRoot() string {
 	return "/tmp"
 }
 
-// Remove removes d with all that it holds.
+// Remove releases the lock, and removes the directory with all its content.
 func (d *Dir) Remove() error {
 	d.Lock.Close()
 	return os.RemoveAll(d.Path)
 }
 
+// ownName matches the name of a directory that [New] has created.
 var ownName = regexp.MustCompile(`^deliverytest-[a-z]+-\d+$`)
 
-// Sweep removes the directories in parent that killed tests have left. A later call tries again what it cannot remove.
+// Sweep removes the unlocked directories in parent that killed tests have left. It ignores errors,
+// since a later call tries again.
 func Sweep(parent string) {
 	entries, _ := os.ReadDir(parent)
 	for _, e := range entries {
@@ -68,7 +77,8 @@ func Sweep(parent string) {
 	}
 }
 
-// hasBeenLocked reports whether the maker of a directory has had its time to lock it.
+// hasBeenLocked reports whether the process that created the directory at path has had time to lock
+// it: the directory has the marker file, or has not changed for an hour.
 func hasBeenLocked(path string) bool {
 	if _, err := os.Stat(filepath.Join(path, marker)); err == nil {
 		return true

@@ -1,4 +1,5 @@
-// Package source finds the line of code that has made a step.
+// Package source finds the line of Go code that has made an operation, so that a trace can show the
+// line next to the operation.
 package source
 
 import (
@@ -20,18 +21,27 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/words"
 )
 
-// An Index knows the calls that a test has wrapped, and the strings in the sources of its modules. It is safe for concurrent use.
+// An Index maps the text of an operation to its position in the source code. It knows the calls
+// that a test has wrapped, and the SQL strings in the Go files of the test's modules. It is safe
+// for concurrent use.
 type Index struct {
+	// mu guards the fields below.
 	mu sync.Mutex
-	// lines holds the position for each text, or "" if there are several. modules reports whether each has been read.
-	lines   map[string]string
+	// lines maps an operation's text to its position, such as "store.go:12". The position is "" if
+	// the text occurs on several lines.
+	lines map[string]string
+	// modules has a key for the root directory of each module. The value is true once the module
+	// has been read.
 	modules map[string]bool
-	// binaries holds the paths of the test and its programs, and isInCode what was found in them.
+	// binaries holds the paths of the test binary and of the programs under test.
 	binaries []string
+	// isInCode caches, for each text that was searched for, whether the text occurs in any of the
+	// binaries.
 	isInCode map[string]bool
 }
 
-// NewIndex returns an index of the module that dir belongs to.
+// NewIndex returns an index of the running test binary, and of the Go module that contains the
+// directory dir.
 func NewIndex(dir string) *Index {
 	x := &Index{lines: map[string]string{}, modules: map[string]bool{}, isInCode: map[string]bool{}}
 	if test, err := os.Executable(); err == nil {
@@ -41,7 +51,8 @@ func NewIndex(dir string) *Index {
 	return x
 }
 
-// AddModule adds the module that dir belongs to, if any. It is read when a line is first asked for.
+// AddModule adds the Go module that contains the directory dir, if there is such a module. The
+// module's files are read only when [Index.Locate] is next called.
 func (x *Index) AddModule(dir string) {
 	for ; dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
 		if _, err := os.Stat(filepath.Join(dir, "go.mod")); err == nil {
@@ -55,7 +66,8 @@ func (x *Index) AddModule(dir string) {
 	}
 }
 
-// AddProgram adds a binary, and the module in root unless that is empty.
+// AddProgram adds the binary of a program under test. root is the directory of the program's
+// module, which is added too, or "" if the module is not known.
 func (x *Index) AddProgram(binary, root string) {
 	if root != "" {
 		x.AddModule(root)
@@ -67,13 +79,17 @@ func (x *Index) AddProgram(binary, root string) {
 	}
 }
 
-// IsWord reports whether text is the same for each entity. Each later call for it has the same result.
-// A random ID can have the shape of a long word, but is in none of the binaries.
+// IsWord reports whether text, a part of a URL or of a key, is a fixed word such as "orders",
+// rather than an ID that differs between entities. A random ID can look like a long word, so a word
+// of more than six bytes must also occur in one of the index's binaries. Repeated calls for the
+// same text give the same result.
 func (x *Index) IsWord(text string) bool {
 	const short = 6
 	return words.PathWord.MatchString(text) && !words.HexLetters.MatchString(text) && (len(text) <= short || x.inCode(text))
 }
 
+// inCode reports whether text occurs in the test binary or in a program under test. It caches the
+// result.
 func (x *Index) inCode(text string) bool {
 	x.mu.Lock()
 	defer x.mu.Unlock()
@@ -86,7 +102,9 @@ func (x *Index) inCode(text string) bool {
 	return x.isInCode[text]
 }
 
-// AddCall records that the caller of its caller makes the step with the given text. It prefers the code under test to a fake that it calls.
+// AddCall records the source line that makes the operation with the given text, which is the line
+// that has called the caller of AddCall. If that line is in a _test.go file, such as a fake
+// publisher, AddCall prefers a nearby caller on the stack that belongs to the code under test.
 func (x *Index) AddCall(text string) {
 	stack := make([]uintptr, 4)
 	frames := runtime.CallersFrames(stack[:runtime.Callers(3, stack)])
@@ -102,6 +120,8 @@ func (x *Index) AddCall(text string) {
 	x.add(text, at.File, at.Line)
 }
 
+// add records a position for an operation's text. If the text already has another position, add
+// marks the text as ambiguous. The caller must hold x.mu.
 func (x *Index) add(text, file string, line int) {
 	at := fmt.Sprintf("%s:%d", filepath.Base(file), line)
 	if earlier, isKnown := x.lines[text]; isKnown && earlier != at {
@@ -110,7 +130,8 @@ func (x *Index) add(text, file string, line int) {
 	x.lines[text] = at
 }
 
-// Locate returns the file and line of the step with the given text, or "" unless there is just one.
+// Locate returns the position, such as "store.go:12", of the code that makes the operation with the
+// given text. It returns "" if the index has no position, or several positions, for the text.
 func (x *Index) Locate(text string) string {
 	x.mu.Lock()
 	defer x.mu.Unlock()
@@ -137,7 +158,8 @@ func (x *Index) addStatement(sql, file string, line int) {
 	}
 }
 
-// read adds the statements in the Go files below root. A file that cannot be read only leaves its lines unknown.
+// read adds the SQL statements in all Go files below the directory root. It ignores a file that
+// cannot be read, whose statements then have no position.
 func (x *Index) read(root string) {
 	filepath.WalkDir(root, func(name string, entry fs.DirEntry, err error) error {
 		switch base := filepath.Base(name); {

@@ -20,13 +20,15 @@ type runner struct {
 	exited chan string
 }
 
-// newRunner returns a runner whose programs run as the current user, with the environment of the test.
+// newRunner returns a runner whose programs run as the current user, with the environment of the
+// test.
 func newRunner(Config) (*runner, error) { return new(runner), nil }
 
 // parent returns the directory in which the server's directory is to be created.
 func (r *runner) parent() string { return scratch.NearRoot() }
 
-// watch does nothing on this system. If the test binary is killed, a later test removes the directory.
+// watch does nothing on this system. If the test binary is killed, a later test removes the
+// directory.
 func (r *runner) watch(*scratch.Dir) error { return nil }
 
 // start starts a program in the directory dir, and writes its output to the file log.
@@ -52,7 +54,8 @@ func (r *runner) start(dir, log, program string, args []string) error {
 // wait blocks until the running program has exited, and returns its exit status as text.
 func (r *runner) wait() string { return <-r.exited }
 
-// poll reports whether the running program has exited, and returns its exit status as text. It does not block.
+// poll reports whether the running program has exited, and returns its exit status as text. It does
+// not block.
 func (r *runner) poll() (status string, hasExited bool) {
 	select {
 	case status := <-r.exited:

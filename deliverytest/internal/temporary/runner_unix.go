@@ -39,7 +39,8 @@ type runner struct {
 	watchdog *exec.Cmd
 	// pipe is the writing end of the watchdog's input.
 	pipe *os.File
-	// process is the running program, which leads its own process group. It is nil if no program runs.
+	// process is the running program, which leads its own process group. It is nil if no program
+	// runs.
 	process *os.Process
 }
 
@@ -134,7 +135,8 @@ func (r *runner) wait() string {
 	}
 }
 
-// poll reports whether the running program has exited, and returns its exit status as text. It does not block.
+// poll reports whether the running program has exited, and returns its exit status as text. It does
+// not block.
 func (r *runner) poll() (status string, hasExited bool) { return r.reap(syscall.WNOHANG) }
 
 // reap calls wait4 with the given options for the running program. If the program has exited, reap

@@ -135,7 +135,8 @@ func (s *Server) output() string {
 	return string(text)
 }
 
-// failure returns the error for a program that has failed, with the program's output on further lines.
+// failure returns the error for a program that has failed, with the program's output on further
+// lines.
 func (s *Server) failure(program, reason string) error {
 	return errors.New(strings.TrimSpace(fmt.Sprintf("running %s: %s\n%s", program, reason, s.output())))
 }

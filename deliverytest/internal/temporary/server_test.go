@@ -64,7 +64,8 @@ func TestRun(t *testing.T) {
 	}
 }
 
-// fifoVariable names the environment variable that makes TestEndsWithKilledTest act as the killed test.
+// fifoVariable names the environment variable that makes TestEndsWithKilledTest act as the killed
+// test.
 const fifoVariable = "TEMPORARY_TEST_FIFO"
 
 // TestEndsWithKilledTest starts a server in a copy of the test binary, and kills that copy. The

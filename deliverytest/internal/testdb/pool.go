@@ -13,7 +13,8 @@ type Pool[Database any] struct {
 	isClosed bool
 }
 
-// Put adds d to the pool and returns true. If the pool is closed, it returns false, and the caller must drop d.
+// Put adds d to the pool and returns true. If the pool is closed, it returns false, and the caller
+// must drop d.
 func (p *Pool[Database]) Put(d *Database) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -1,22 +1,31 @@
-// Package timeshift says which stored values move back when time passes in a database.
+// Package timeshift says which stored values count as recent times. To simulate the passing of
+// time, the SQL backends move these values back, so that leases and backoffs expire.
 package timeshift
 
 import "time"
 
-// Past is the age from which a time stays as it is. A number that is further than future ahead is not taken for a time.
 const (
-	Past   = 24 * time.Hour
+	// Past is the greatest age of a stored time that is shifted. An older time stays as it is.
+	Past = 24 * time.Hour
+	// future is how far ahead of now an integer may lie, as a Unix time, and still count as a time.
 	future = 7 * 24 * time.Hour
 )
 
-// A Range holds the integers that count as Unix times in one unit.
+// A Range holds the integers that count as recent Unix times in one unit, such as milliseconds.
 type Range struct {
-	// From and To are both a part of it. By is what to subtract from those that are not Fixed.
-	From, To, By int64
-	Fixed        []int64
+	// From is the smallest integer in the range.
+	From int64
+	// To is the largest integer in the range.
+	To int64
+	// By is the amount to subtract from an integer in the range, in the range's unit.
+	By int64
+	// Fixed lists the integers that must not be shifted, even if they are in the range.
+	Fixed []int64
 }
 
-// Ranges returns those for seconds, milliseconds, microseconds and nanoseconds.
+// Ranges returns one Range each for seconds, milliseconds, microseconds and nanoseconds, from a day
+// before now to a week after now. by is the duration to shift by, and fixed lists the times that
+// must stay.
 func Ranges(by time.Duration, fixed []time.Time, now time.Time) (ranges []Range) {
 	for _, unit := range []time.Duration{time.Second, time.Millisecond, time.Microsecond, time.Nanosecond} {
 		count := func(t time.Time) int64 { return t.UnixNano() / int64(unit) }
