@@ -102,7 +102,8 @@ func (d *database) confineStatement(p part) error {
 			return notAllowed("KILL of another session")
 		}
 	case verb == "DELIMITER":
-		return errors.New("DELIMITER is a command of the program mysql, and no server knows it. Leave it out, and end each statement with a semicolon")
+		return errors.New("DELIMITER is a command of the mysql client, and no server knows it. " +
+			"Leave it out, and end each statement with a semicolon")
 	}
 	return nil
 }

@@ -155,7 +155,7 @@ func (s *session) greet(g greeting) (hello, error) {
 		case ok && h.capabilities&canTLS != 0 && s.client == s.socket && x.isStandIn.Load():
 			s.client = op.EndTLS(s.client)
 		case !ok, h.capabilities&canTLS != 0 && s.client == s.socket:
-			return h, s.refuse("a client does not speak MySQL's protocol without TLS, and no other is supported")
+			return h, s.refuse("a client does not speak MySQL's protocol without TLS, which is the only supported protocol")
 		case testdb.PrefixOf(h.user) != "" && h.user != x.user:
 			return h, io.EOF // the client belongs to an earlier run that had the same port
 		case h.user == x.user, h.database == x.name, x.isStandIn.Load():

@@ -40,7 +40,7 @@ func (x *proxy) Serve(ctx context.Context, client net.Conn) {
 	config := x.server.config
 	conn, err := net.DialTimeout(config.Net, config.Addr, config.Timeout)
 	if err != nil {
-		x.gate.Refuse(fmt.Sprintf("the proxy cannot reach %s: %v", x.server.flavor, err))
+		x.gate.Refuse(fmt.Sprintf("the proxy cannot connect to %s: %v", x.server.flavor, err))
 		return
 	}
 	defer conn.Close()

@@ -77,8 +77,8 @@ func TestResponses(t *testing.T) {
 			err := run(conn, c.sql, c.args...)
 			o, response := p.last()
 			if response.Rows != c.rows || o.Autocommits != c.autocommits || response.IsInTx != c.isInTx || response.HasFailed != c.hasFailed ||
-				(err != nil) != c.hasFailed || strings.Contains(response.Remark, " answers: ") != c.hasFailed {
-				t.Errorf("%s commits itself: %t, and has the answer %+v: %v", c.sql, o.Autocommits, response, err)
+				(err != nil) != c.hasFailed || strings.Contains(response.Remark, " responds: ") != c.hasFailed {
+				t.Errorf("%s autocommits: %t, and has the response %+v: %v", c.sql, o.Autocommits, response, err)
 			}
 		}
 		var digests []uint32
@@ -94,7 +94,7 @@ func TestResponses(t *testing.T) {
 		check(t, p.db.QueryRow("SELECT @@local_infile").Scan(&takesFiles))
 		err := run(conn, "LOAD DATA LOCAL INFILE 'Reader::rows' INTO TABLE t")
 		if _, response := p.last(); takesFiles != (err == nil && response.Rows == 2) {
-			t.Errorf("a file has the answer %+v: %v", response, err)
+			t.Errorf("a file has the response %+v: %v", response, err)
 		}
 	})
 }

@@ -66,7 +66,7 @@ func (s *session) receive(a *response) (packet, error) {
 	a.payloads = append(a.payloads, p.payload)
 	if p.payload[0] == errHeader {
 		a.HasFailed = true
-		a.Remark = string(s.proxy.server.flavor) + " answers: " + errorText(p.payload)
+		a.Remark = string(s.proxy.server.flavor) + " responds: " + errorText(p.payload)
 	}
 	return p, nil
 }

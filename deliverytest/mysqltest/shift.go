@@ -51,7 +51,7 @@ func (d *database) ShiftTimes(by time.Duration, fixed []time.Time) error {
 			}
 		}
 		if err := d.shiftTable(l, t, shifts); err != nil {
-			return fmt.Errorf("moving the times in %s back: %w", t.name, err)
+			return fmt.Errorf("shifting the timestamps in %s: %w", t.name, err)
 		}
 	}
 	return nil

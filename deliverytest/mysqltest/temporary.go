@@ -175,5 +175,5 @@ func (t *temporaryServer) allowRoutines() error {
 			return err
 		}
 	}
-	return fmt.Errorf("its script for the system tables is not beside %s", charsets)
+	return fmt.Errorf("the script that creates MariaDB's system tables was not found next to %s", charsets)
 }

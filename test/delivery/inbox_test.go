@@ -82,7 +82,7 @@ func inboxCases() []testCase {
 		{name: "retriesUntilDone", test: of(retrying(1000, nil))},
 		{name: "givesUp", only: "message_1/outage", fails: "the database refuses each operation from BEGIN on, " + lost, test: of(retrying(10, nil))},
 		{name: "deadLetter", test: messages(withDeadLetters())},
-		{name: "duplicateIsDeadLetter", only: "message_1/duplicate$", fails: "message 1 ends as a dead letter each time.*(PostgreSQL answers: duplicate key|(MySQL|MariaDB) answers: Duplicate entry)", test: func(t *testing.T) {
+		{name: "duplicateIsDeadLetter", only: "message_1/duplicate$", fails: "message 1 ends as a dead letter each time.*(PostgreSQL responds: duplicate key|(MySQL|MariaDB) responds: Duplicate entry)", test: func(t *testing.T) {
 			s := newService("", func(ctx context.Context, a *app, e event) error {
 				if run(ctx, a.db, `INSERT INTO inbox VALUES ($1)`, e.ID) != nil {
 					return a.Publish("credits.dead", e)

@@ -83,7 +83,7 @@ func (s *session) logIn(from *bufio.Reader) error {
 		case scramFinal:
 			continue
 		default:
-			return fmt.Errorf("its method %d of authentication is not supported", request)
+			return fmt.Errorf("the server's authentication method %d is not supported", request)
 		}
 		if err := exchange.Err(); err != nil {
 			return err

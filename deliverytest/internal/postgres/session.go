@@ -99,7 +99,7 @@ func (s *session) serve() {
 	}
 	s.server, err = net.DialTimeout(s.proxy.server.network, s.proxy.server.address, 30*time.Second)
 	if err != nil {
-		s.proxy.gate.Refuse("the proxy cannot reach PostgreSQL: " + err.Error())
+		s.proxy.gate.Refuse("the proxy cannot connect to PostgreSQL: " + err.Error())
 		return
 	}
 	defer s.server.Close()
@@ -150,7 +150,7 @@ func (s *session) readStartup(from *bufio.Reader) (startup []byte, isOwn bool, e
 		size, code := binary.BigEndian.Uint32(head), binary.BigEndian.Uint32(head[4:])
 		isKnown := code>>16 == 3 || code == cancelRequest || code == sslRequest || code == gssRequest
 		if !isKnown || size < 8 || size > 10000 {
-			return refuse("a client does not speak PostgreSQL's protocol without TLS, and no other is supported")
+			return refuse("a client does not speak PostgreSQL's protocol without TLS, which is the only supported protocol")
 		}
 		startup := make([]byte, size)
 		if _, err := io.ReadFull(from, startup); err != nil {
@@ -409,7 +409,7 @@ func (s *session) carryResponses(from *bufio.Reader) string {
 			case !isReady: // the login has failed, which the service would take for an injected fault
 				s.proxy.gate.Refuse("PostgreSQL refuses a connection: " + text)
 			case text != op.InjectedFailure:
-				response.Remark = "PostgreSQL answers: " + text
+				response.Remark = "PostgreSQL responds: " + text
 			}
 		case 'Z': // ReadyForQuery
 			isInTx := string(m[5:]) != "I"
