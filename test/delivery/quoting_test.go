@@ -7,9 +7,9 @@ import (
 	"regexp"
 )
 
-// quotedClaimSQL records a message in the inbox. Its strings hold an apostrophe, a semicolon and
-// the start of a comment, and all of them come before the name of its table.
-const quotedClaimSQL = `WITH note AS (SELECT $$it's; from here$$, E'it\'s', 'a--b') ` +
+// quotedClaimSQL records a message in the inbox. Before the name of its table, it has strings that
+// hold a FROM clause, a semicolon, apostrophes and the start of a comment.
+const quotedClaimSQL = `WITH note AS (SELECT $$from here; it's$$, E'it\'s', 'a--b') ` +
 	`INSERT INTO inbox (id) SELECT $1::text FROM note`
 
 // quotingCases check that the strings in a PostgreSQL statement change neither the name of its
@@ -35,7 +35,7 @@ func quotingCases() []testCase {
 		{
 			name: "quotedClaimOutside", only: "message_1/crash", test: messages(newService("", withoutTransaction)),
 			fails: `crashes before WITH inbox, accounts.cents is 200, but should be 100.*` +
-				regexp.QuoteMeta(`$$it's; from here$$, E'it\'s', 'a--b') INSERT`),
+				regexp.QuoteMeta(`$$from here; it's$$, E'it\'s', 'a--b') INSERT`),
 		},
 	}
 }
