@@ -49,7 +49,7 @@ func (r *run) launch(name string, f func() error, then func(error) error) *call 
 				c.err = then(c.err)
 			}
 		}()
-		c.err = r.hidden(f())
+		c.err = r.hideError(f())
 		hasReturned = true
 	}()
 	return c
@@ -124,7 +124,7 @@ func (r *run) begin(p *Process, w *work) *call {
 }
 
 // gets adds to the story that p gets a message. The caller holds r.mu.
-func (r *run) gets(p *Process, message int) {
+func (r *run) traceDelivery(p *Process, message int) {
 	r.trace.Event(p.name, fmt.Sprintf("gets %s: %s", r.Method.NameOf(message), state.Short(r.Messages[message])), "")
 }
 
@@ -139,14 +139,14 @@ func (r *run) await(c *call) error {
 		case <-r.over:
 			return r.err()
 		case <-ticker.C:
-			if isEnough := r.isEnough; isEnough != nil {
-				r.isEnough = nil // it may make calls of its own
-				if isEnough() {
-					return errEnough
+			if isVerdictKnown := r.isVerdictKnown; isVerdictKnown != nil {
+				r.isVerdictKnown = nil // it may make calls of its own
+				if isVerdictKnown() {
+					return errVerdictKnown
 				}
-				r.isEnough = isEnough
+				r.isVerdictKnown = isVerdictKnown
 			}
-			if err := r.hurryCall(); err != nil {
+			if err := r.shortenWaitOfCall(); err != nil {
 				return r.giveUp(judge.Misuse, err.Error())
 			}
 			if err := r.checkTime(c, 1); err != nil {

@@ -18,7 +18,7 @@ import (
 // This file makes the template, and checks that the undisturbed run can be the measure of all others.
 
 // traits holds what a run has found out about the service, and passes on to the later ones.
-type traits struct {
+type findings struct {
 	// profile is nil for a function.
 	profile *idle.Profile
 	// isShared reports whether a process may use the connections of another, as it does if Start sets a global.
@@ -33,7 +33,7 @@ type traits struct {
 type template struct {
 	stores map[*op.Backend]op.Store
 	rows   map[string][]string
-	traits
+	findings
 }
 
 func (t *Test) newTemplate() (*template, error) {
@@ -54,7 +54,7 @@ func (t *Test) newTemplate() (*template, error) {
 	}
 	r.stopAll()
 	rows, err := r.rows()
-	made := &template{r.stores(), rows, traits{fixedPort: r.fixedPort}}
+	made := &template{r.stores(), rows, findings{fixedPort: r.fixedPort}}
 	if r.watch.Learner != nil {
 		made.profile = r.watch.Lasting()
 	}
@@ -81,20 +81,20 @@ type faultFreeRun struct {
 }
 
 // after returns the right result after the messages up to i.
-func (ref *faultFreeRun) after(i int) []state.Snapshot { return ref.snapshots[i+1 : i+2 : i+2] }
+func (ff *faultFreeRun) after(i int) []state.Snapshot { return ff.snapshots[i+1 : i+2 : i+2] }
 
 // runFaultFree starts the service, and delivers each message once.
-func (r *run) runFaultFree() (ref faultFreeRun, err error) {
+func (r *run) runFaultFree() (ff faultFreeRun, err error) {
 	r.locked(func() { r.watch.Mode = idle.FaultFree })
-	if _, err := r.live(nil); err != nil {
-		return ref, err
+	if _, err := r.liveProcess(nil); err != nil {
+		return ff, err
 	}
 	return r.system.deliverOnce()
 }
 
 var errDeadLetter = errors.New("a message ends as a dead letter. If it should, give it a test of its own without DeadLetters, in which that is its effect")
 
-const openAnew = "Start must open the database anew on Process.URL, each time that it is called"
+const reopenAdvice = "Start must open the database anew on Process.URL, each time that it is called"
 
 // checkFaultFreeRun returns an error if agreeing with the first run would prove nothing. unused, if set, is one such error.
 func (t *Test) checkFaultFreeRun(unused error) error {
@@ -115,7 +115,7 @@ func (t *Test) checkFaultFreeRun(unused error) error {
 func checkBypass(s op.Store) error {
 	isBypassed, err := s.IsBypassed()
 	if isBypassed {
-		return errors.New("the service connects to the server itself, where no fault can reach it. " + openAnew)
+		return errors.New("the service connects to the server itself, where no fault can reach it. " + reopenAdvice)
 	}
 	return err
 }
@@ -148,10 +148,10 @@ func (t *Test) checkEffect(i int) error {
 // finalStateOf delivers the first messages as usual, and then the others. It returns that result, or none if the service refuses that order.
 func (t *Test) finalStateOf(first int, others ...int) []state.Snapshot {
 	key := fmt.Sprint(first, others)
-	if _, isKnown := t.others[key]; !isKnown {
-		t.others[key] = t.deliverInOrder(first, others...)
+	if _, isKnown := t.otherOrders[key]; !isKnown {
+		t.otherOrders[key] = t.deliverInOrder(first, others...)
 	}
-	return t.others[key]
+	return t.otherOrders[key]
 }
 
 func (t *Test) deliverInOrder(first int, others ...int) []state.Snapshot {
@@ -171,7 +171,7 @@ func (t *Test) deliverInOrder(first int, others ...int) []state.Snapshot {
 
 // learn makes another undisturbed run from a template, and masks the values that it generates differently.
 func (t *Test) learn(from *template) error {
-	t.learned = time.Now()
+	t.comparedAt = time.Now()
 	var again faultFreeRun
 	r, err := t.withRun(from, t.share, func(r *run) (err error) {
 		if err = r.eachStore(op.Store.OffsetSequences); err == nil {

@@ -56,7 +56,7 @@ func (f function) task(p *Process, w *work) func() error {
 		}
 		f.trace.Event(p.name, "runs its relay", "")
 	} else {
-		f.gets(p, w.Message)
+		f.traceDelivery(p, w.Message)
 	}
 	if w.hasReturned = false; !slices.ContainsFunc(p.links, isBroker) {
 		return call
@@ -109,8 +109,8 @@ func (function) mayLease() bool { return true }
 
 func (function) awaited([]state.Snapshot) []state.Snapshot { return nil }
 
-func (f function) perform(w *work) (refusal, err error) {
-	p, err := f.live(nil)
+func (f function) perform(w *work) (handlerErr, err error) {
+	p, err := f.liveProcess(nil)
 	if err != nil {
 		return nil, err
 	}
@@ -130,7 +130,7 @@ func (f function) settle(message int, want []state.Snapshot) error {
 // on if that has helped. It returns the number of steps at the start, and at the end of each round that did something.
 func (f function) drain(w *work, want []state.Snapshot) (ends []int, err error) {
 	ends = []int{0}
-	if p, err := f.live(nil); err != nil || !p.hasRelay() {
+	if p, err := f.liveProcess(nil); err != nil || !p.hasRelay() {
 		return ends, err
 	}
 	before, err := f.snapshot()
@@ -166,14 +166,14 @@ func (p *Process) hasRelay() bool {
 	return len(p.relays) > 0
 }
 
-func (f function) race(first, second *work, mayMiss bool) (refusals [2]error, err error) {
-	a, err := f.live(nil)
+func (f function) race(first, second *work, mayMiss bool) (handlerErrs [2]error, err error) {
+	a, err := f.liveProcess(nil)
 	if err != nil {
-		return refusals, err
+		return handlerErrs, err
 	}
 	b, err := f.spawn(nil, false)
 	if err != nil {
-		return refusals, err
+		return handlerErrs, err
 	}
 	return f.interleave(a, b, first, second, mayMiss)
 }
@@ -199,22 +199,22 @@ func (f function) checkTime(c *call, multiple time.Duration) error {
 	return f.giveUp(judge.TimedOut, c.overdue(limit)+f.whyStuck(hint))
 }
 
-func (f function) deliverOnce() (ref faultFreeRun, err error) {
+func (f function) deliverOnce() (ff faultFreeRun, err error) {
 	now, err := f.snapshot()
-	ref.snapshots = append(ref.snapshots, now)
+	ff.snapshots = append(ff.snapshots, now)
 	relayActs, hasRows := false, false
 	for i := 0; i < len(f.Messages) && err == nil; i++ {
 		w, relay := handling(i), relaying(i)
-		if refusal, err := f.perform(w); err != nil || refusal != nil {
-			return ref, cmp.Or(err, fmt.Errorf("%s fails: %w", f.Method.NameOf(i), refusal))
+		if handlerErr, err := f.perform(w); err != nil || handlerErr != nil {
+			return ff, cmp.Or(err, fmt.Errorf("%s fails: %w", f.Method.NameOf(i), handlerErr))
 		}
 		handled, err := f.snapshot()
 		if err != nil {
-			return ref, err
+			return ff, err
 		}
 		ends, err := f.drain(relay, nil)
 		if now, err = f.snapshotUnless(err); err != nil {
-			return ref, err
+			return ff, err
 		}
 		// A relay that only marks its rows has sent nothing, or not through Publish.
 		isNew := func(source string) bool { return !slices.Contains(handled.Sources(), source) }
@@ -223,7 +223,7 @@ func (f function) deliverOnce() (ref faultFreeRun, err error) {
 			return state.IsOutbox(source) || judge.Relay{Operations: relay.Operations}.Uses(source, "")
 		})
 		last := len(ends) - 1
-		ref.snapshots, ref.Works = append(ref.snapshots, now), append(ref.Works, plan.Work{
+		ff.snapshots, ff.Works = append(ff.snapshots, now), append(ff.Works, plan.Work{
 			Handler: w.Routed(len(w.Operations)), Relay: relay.Routed(ends[last]), FirstRound: relay.Routed(ends[min(1, last)]), Acks: []op.ID{op.Acknowledgement.First()},
 		})
 	}
@@ -234,7 +234,7 @@ func (f function) deliverOnce() (ref faultFreeRun, err error) {
 	case f.current.hasRelay() && !relayActs && hasRows && !now.HasMessages():
 		err = errIdleRelay
 	}
-	return ref, err
+	return ff, err
 }
 
 var errIdleRelay = errors.New("the relay sends nothing. The handler may not have stored a row that it selects, or it may not send through Process.Publish")
@@ -248,7 +248,7 @@ func (t *Test) makeFaultFreeRunOfFunction() error {
 	t.kept = append(t.kept, r)
 	// A second process stands by. If steps come through that one, Start has set a global.
 	r.isShared, r.watch.IsUnacknowledged = true, true
-	if _, err = r.live(nil); err == nil {
+	if _, err = r.liveProcess(nil); err == nil {
 		_, err = r.spawn(nil, false)
 	}
 	if err == nil {
@@ -266,7 +266,7 @@ func (t *Test) makeFaultFreeRunOfFunction() error {
 		return err
 	}
 	if t.Setup != nil && !slices.ContainsFunc(handlers, op.Operation.IsStatement) {
-		err = errors.New("the handler sends no statement through Process.URL. It may return early, or use another database. " + openAnew + ". If it needs none, leave out Setup")
+		err = errors.New("the handler sends no statement through Process.URL. It may return early, or use another database. " + reopenAdvice + ". If it needs none, leave out Setup")
 	}
 	return t.checkFaultFreeRun(err)
 }
@@ -284,5 +284,5 @@ func (t *Test) staleConnection(r *run) error {
 	if w := r.current.work; w == nil || slices.ContainsFunc(w.Operations, op.Operation.IsStatement) {
 		return nil
 	}
-	return errors.New("the service uses a connection of Setup, or of an earlier call of Start. " + openAnew)
+	return errors.New("the service uses a connection of Setup, or of an earlier call of Start. " + reopenAdvice)
 }

@@ -33,7 +33,7 @@ func (p *Process) awaitIdle(quiet func() time.Duration) error {
 	r, brokers := p.run, p.linksTo(isBroker)
 	return p.waitFor(func() (poll string, err error) {
 		r.mu.Lock()
-		event, isBusy, wasSettled := p.Events, p.IsBusy() || r.turn != p, p.Acknowledged == p.Events
+		event, isBusy, wasAcknowledged := p.Events, p.IsBusy() || r.turn != p, p.Acknowledged == p.Events
 		isStopping := !p.signalled.IsZero()
 		if isStopping && p.Phase != idle.Ended && time.Since(p.signalled) > r.watch.Patience() {
 			r.trace.Event(p.name, "is killed, since it has not stopped", "")
@@ -47,14 +47,14 @@ func (p *Process) awaitIdle(quiet func() time.Duration) error {
 		}
 		isBlocked := p.IsStandby && r.isBlocked(p)
 		r.locked(func() { poll = p.AwaitedPoll(isBlocked, time.Now()) })
-		if poll != "" && wasSettled { // this spares the broker a question
+		if poll != "" && wasAcknowledged { // this spares the broker a question
 			return poll, nil
 		}
 		for _, l := range brokers {
 			if what, err := l.consumer.Unacknowledged(); err != nil {
 				return "", fmt.Errorf("asking %s about its messages: %w", l.backend.Name, err)
 			} else if what != "" {
-				return what, p.hurry(l)
+				return what, p.shortenWait(l)
 			}
 		}
 		r.mu.Lock()
@@ -68,22 +68,22 @@ func (p *Process) awaitIdle(quiet func() time.Duration) error {
 }
 
 // hurry lets the time pass that p waits for after a fault, while it has not settled a message on the given brokers.
-func (p *Process) hurry(brokers ...*link) error {
-	var expire, age bool
-	p.run.locked(func() { expire, age = p.Hurry(time.Now()) })
+func (p *Process) shortenWait(brokers ...*link) error {
+	var expire, shift bool
+	p.run.locked(func() { expire, shift = p.Hurry(time.Now()) })
 	if expire {
 		for _, l := range brokers {
 			l.consumer.Expire()
 		}
 	}
-	if age {
+	if shift {
 		return p.run.shiftTimes(anHour)
 	}
 	return nil
 }
 
 // hurryCall does so for a function that has not returned, or a request that has no answer.
-func (r *run) hurryCall() error {
+func (r *run) shortenWaitOfCall() error {
 	r.mu.Lock()
 	p := r.turn
 	isDue := p != nil && p.Phase == idle.Working && p.work.Delivery == nil && p.work.Counts[op.Acknowledgement] == 0 && !p.work.HasPolled()
@@ -91,7 +91,7 @@ func (r *run) hurryCall() error {
 	if !isDue {
 		return nil
 	}
-	return p.hurry()
+	return p.shortenWait()
 }
 
 // awaitSettling returns when a program that is ready, in a run that learns, has made the statements of its start. It reports whether p is alive.

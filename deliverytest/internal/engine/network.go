@@ -33,7 +33,7 @@ func (t *Test) Notes() (notes []string) {
 }
 
 // A host is the [sandbox.Owner] of one command. In production, that has a machine of its own.
-type host struct {
+type sandboxOwner struct {
 	*Process
 	// listening holds the port that stands for each of its own. It is guarded by run.mu.
 	listening map[int]int
@@ -41,8 +41,8 @@ type host struct {
 
 // newNetwork returns the network for c, which p closes when it has ended.
 func (p *Process) newNetwork(c Command) (*sandbox.Network, error) {
-	h := &host{p, map[int]int{}}
-	policy := &sandbox.Policy{Settings: slices.Concat(c.Env, c.Args), Own: h.own, Usual: p.usual}
+	h := &sandboxOwner{p, map[int]int{}}
+	policy := &sandbox.Policy{Settings: slices.Concat(c.Env, c.Args), Own: h.resolveOwn, Usual: p.resolveByPort}
 	for from, to := range c.Routes {
 		route, err := p.route(from, to)
 		if err != nil {
@@ -88,7 +88,7 @@ func (l *link) standIn() string {
 }
 
 // own returns the address of the handler, the proxy or the command that a stands for, or "".
-func (h *host) own(a sandbox.Address) string {
+func (h *sandboxOwner) resolveOwn(a sandbox.Address) string {
 	for _, name := range []string{a.String(), a.Host} {
 		isServed := func(l *link) bool {
 			return l.backend.IsWeb && l.backend.Name == name && (name != a.Host || a.Port == 80 || a.Port == 443)
@@ -112,7 +112,7 @@ func (h *host) own(a sandbox.Address) string {
 }
 
 // usual returns the address of the run's server that usually has the port of a, or "". A broker must have been asked for in Start.
-func (p *Process) usual(a sandbox.Address) string {
+func (p *Process) resolveByPort(a sandbox.Address) string {
 	if p.run.Database.Port == a.Port {
 		p.Attach(p.run.Database)
 	}
@@ -133,9 +133,9 @@ func (p *Process) Addr(port int) string {
 }
 
 // portOf returns the port that stands for one of the program. It reserves one if there is none yet.
-func (p *Process) portOf(port int) (stands int) {
-	if p.run.locked(func() { stands = p.portFor[port] }); stands != 0 {
-		return stands
+func (p *Process) portOf(port int) (mapped int) {
+	if p.run.locked(func() { mapped = p.portFor[port] }); mapped != 0 {
+		return mapped
 	}
 	free := p.FreePort()
 	p.run.mu.Lock()
@@ -144,11 +144,11 @@ func (p *Process) portOf(port int) (stands int) {
 	return p.portFor[port]
 }
 
-func (h *host) Listen(port int) int {
+func (h *sandboxOwner) Listen(port int) int {
 	if port == 0 {
 		return h.FreePort()
 	}
-	r, stands := h.run, h.portOf(port)
+	r, mapped := h.run, h.portOf(port)
 	r.traffic.ownPorts.Store(port, true)
 	r.mu.Lock()
 	h.listeners[port] = cmp.Or(h.listeners[port], h)
@@ -156,16 +156,16 @@ func (h *host) Listen(port int) int {
 	r.mu.Unlock()
 	switch {
 	case earlier != 0: // it listens there again
-		stands = earlier
+		mapped = earlier
 	case isTaken: // by another command, as when the consumer and the relay both serve their metrics there
-		stands = h.FreePort()
+		mapped = h.FreePort()
 	}
-	r.locked(func() { h.listening[port] = stands })
-	return stands
+	r.locked(func() { h.listening[port] = mapped })
+	return mapped
 }
 
 // Refused ends the run, unless a is for telemetry. A program that is starting may also call itself before it listens, so that waits for its first message.
-func (h *host) Refused(a sandbox.Address, d sandbox.Decision) {
+func (h *sandboxOwner) Refused(a sandbox.Address, d sandbox.Decision) {
 	r := h.run
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -186,7 +186,7 @@ func (h *host) Refused(a sandbox.Address, d sandbox.Decision) {
 }
 
 // refusal returns the text for a local port that the program has tried to reach, and that is not its own, or "". The caller holds r.mu.
-func (r *run) refusal() string {
+func (r *run) refusedPortText() string {
 	for _, a := range r.refused {
 		if _, isOwn := r.traffic.ownPorts.Load(a.Port); !isOwn {
 			return sandbox.Refusal(a)
@@ -197,7 +197,7 @@ func (r *run) refusal() string {
 
 // checkRefused ends the run if there is such a port. The caller holds r.mu.
 func (r *run) checkRefused() {
-	if text := r.refusal(); text != "" {
+	if text := r.refusedPortText(); text != "" {
 		r.refused = nil
 		r.giveUpLocked(judge.Misuse, text)
 	}

@@ -10,7 +10,7 @@ import (
 )
 
 // newHost returns the host of one command, in a process that is starting and has a broker.
-func newHost(t *testing.T) (*Test, *host, string) {
+func newHost(t *testing.T) (*Test, *sandboxOwner, string) {
 	test := newTest(&Spec{Database: databaseBackend}, newFakeMachine(), newPool())
 	r, err := test.newRun(nil)
 	if err != nil {
@@ -19,7 +19,7 @@ func newHost(t *testing.T) (*Test, *host, string) {
 	t.Cleanup(r.close)
 	p, _ := r.newProcess()
 	_, brokerAddr := p.Attach(new(brokerConfig).backend())
-	return test, &host{p, map[int]int{}}, brokerAddr
+	return test, &sandboxOwner{p, map[int]int{}}, brokerAddr
 }
 
 func address(t *testing.T, text string) sandbox.Address {
@@ -70,23 +70,23 @@ func TestAddresses(t *testing.T) {
 		"pay.example:443": apiAddr, "pay.example:8443": "", brokerAddr: brokerAddr,
 		"localhost:8080": h.Addr(8080), "other.example:8080": "", "localhost:9000": "",
 	} {
-		if got := h.own(address(t, text)); got != want {
+		if got := h.resolveOwn(address(t, text)); got != want {
 			t.Errorf("%s leads to %q, want %q", text, got, want)
 		}
 	}
 
-	databaseAddr := h.usual(address(t, "db.example:5432"))
+	databaseAddr := h.resolveByPort(address(t, "db.example:5432"))
 	if _, want := h.Attach(databaseBackend); databaseAddr != want {
 		t.Errorf("the database's default port leads to %q, want %q", databaseAddr, want)
 	}
-	if got := h.usual(address(t, "cache.example:6379")); got != "" {
+	if got := h.resolveByPort(address(t, "cache.example:6379")); got != "" {
 		t.Errorf("the default port of a server that the test lacks leads to %q", got)
 	}
 	if notes := test.Notes(); len(notes) != 1 || !strings.HasPrefix(notes[0], "db.example:5432 leads to the database") {
 		t.Errorf("got the notes %q", notes)
 	}
 
-	second := &host{h.Process, map[int]int{}}
+	second := &sandboxOwner{h.Process, map[int]int{}}
 	if first, other := h.Listen(8080), second.Listen(8080); first == other || second.Listen(8080) != other {
 		t.Errorf("two commands that listen on one port get the ports %d and %d", first, other)
 	}

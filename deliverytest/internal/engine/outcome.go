@@ -27,74 +27,74 @@ type execution struct {
 // execute returns nil if the trial would only repeat another.
 func (t *Test) execute(scenario *plan.Scenario, share int) *execution {
 	if scenario.Shorter != nil {
-		if once := t.executions[scenario.Shorter](); once.Err == nil && !once.faults.Last().HasLaterOperation {
+		if shorter := t.executions[scenario.Shorter](); shorter.Err == nil && !shorter.faults.Last().HasLaterOperation {
 			return nil
 		}
 	}
-	o := new(execution)
+	e := new(execution)
 	from := t.template
 	if scenario.Script == plan.FirstRequest { // the template has what the first start has stored
 		from = &template{rows: from.rows}
 	}
 	r, err := t.withRun(from, share, func(r *run) (err error) {
 		r.faults.Add(scenario.Faults...)
-		o.Want, err = scripts[scenario.Script](r, scenario.Messages)
-		o.got, err = r.snapshotUnless(err)
-		o.tolerance = r.tolerance()
+		e.Want, err = scripts[scenario.Script](r, scenario.Messages)
+		e.got, err = r.snapshotUnless(err)
+		e.tolerance = r.tolerance()
 		return err
 	})
-	if o.Err, o.ended = err, time.Now(); r == nil {
-		return o
+	if e.Err, e.ended = err, time.Now(); r == nil {
+		return e
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	o.Trace, o.faults, o.hasRelayed, o.IsSwallowed, o.IsStranded = r.trace, r.faults.Clone(), r.hasRelayed, r.faults.IsSwallowed(), r.watch.IsStranded
+	e.Trace, e.faults, e.hasRelayed, e.IsSwallowed, e.IsStranded = r.trace, r.faults.Clone(), r.hasRelayed, r.faults.IsSwallowed(), r.watch.IsStranded
 	switch {
 	case err != nil, !r.faults.IsPending():
 	case r.faults.Last().IsOptional:
-		o.LacksOperation = !r.faults.Last().Operation.IsZero()
+		e.LacksOperation = !r.faults.Last().Operation.IsZero()
 	default:
-		o.Err = &judge.Problem{Kind: judge.Unreached, Text: r.faults.Missed()}
+		e.Err = &judge.Problem{Kind: judge.Unreached, Text: r.faults.Missed()}
 	}
-	return o
+	return e
 }
 
 // Outcome returns what has come of a trial, or nil if that would only repeat another.
 func (t *Test) Outcome(scenario *plan.Scenario) (*judge.Outcome, error) {
-	o := t.executions[scenario]()
-	if o == nil {
+	e := t.executions[scenario]()
+	if e == nil {
 		return nil, nil
 	}
-	if o.Err == nil && o.faults.HasEndedByTime() {
-		o = t.executeAlone(scenario)
+	if e.Err == nil && e.faults.HasEndedByTime() {
+		e = t.executeAlone(scenario)
 	}
-	if t.isRelayIdle = t.isRelayIdle && !o.hasRelayed; o.Err != nil {
-		return &o.Outcome, nil
+	if t.isRelayIdle = t.isRelayIdle && !e.hasRelayed; e.Err != nil {
+		return &e.Outcome, nil
 	}
 	differs := func() bool {
-		o.Differences, o.Tolerated = o.tolerance.Differences(t.placeholders.Diff, o.Want, o.got)
-		return len(o.Differences) > 0
+		e.Differences, e.Tolerated = e.tolerance.Differences(t.placeholders.Diff, e.Want, e.got)
+		return len(e.Differences) > 0
 	}
 	if j := scenario.Swap; j > 0 && differs() {
-		o.Want = slices.Concat(o.Want, t.finalStateOf(j-1, j, j-1))
+		e.Want = slices.Concat(e.Want, t.finalStateOf(j-1, j, j-1))
 	}
 	if scenario.Script == plan.OutOfOrder && differs() {
-		o.tolerance.Inboxes = t.inboxes()
+		e.tolerance.Inboxes = t.inboxes()
 	}
 	// A value from a coarse clock can be equal in two runs, and differ in a later one. A still later run then shows it.
-	if differs() && t.learned.Before(o.ended) {
+	if differs() && t.comparedAt.Before(e.ended) {
 		if err := t.learn(t.template); err != nil {
 			return nil, err
 		}
 		differs()
 	}
 	switch first := scenario.Messages[0]; {
-	case len(o.Differences) == 0 && scenario.KeepsOrder():
-		o.Differences = t.reordered(scenario, o)
-	case len(o.Differences) > 0 && t.Method == plan.Messages && scenario.Script == plan.Race && first > 0 && first == scenario.Swap && t.isReply(first):
-		o.Differences, o.Tolerated = nil, []string{"a race in which " + t.Method.NameOf(first) + " comes first, since it is a reply to what its predecessor sends"}
+	case len(e.Differences) == 0 && scenario.KeepsOrder():
+		e.Differences = t.reordered(scenario, e)
+	case len(e.Differences) > 0 && t.Method == plan.Messages && scenario.Script == plan.Race && first > 0 && first == scenario.Swap && t.isReply(first):
+		e.Differences, e.Tolerated = nil, []string{"a race in which " + t.Method.NameOf(first) + " comes first, since it is a reply to what its predecessor sends"}
 	}
-	return &o.Outcome, nil
+	return &e.Outcome, nil
 }
 
 // isReply reports whether message i cannot come before its predecessor: that publishes something, and without it, i has no effect.
@@ -134,13 +134,13 @@ func (t *Test) findInboxes() (tables []string) {
 
 // reordered returns the topics whose order the fault of a trial changes. A service may also send
 // in a random order, so the trial must show the same again, and further undisturbed runs must not.
-func (t *Test) reordered(scenario *plan.Scenario, o *execution) []state.Difference {
+func (t *Test) reordered(scenario *plan.Scenario, e *execution) []state.Difference {
 	const repeats = 3
 	compare := func(got state.Snapshot) []state.Difference {
-		ignored := state.Patterns(o.tolerance.Ignored)
+		ignored := state.Patterns(e.tolerance.Ignored)
 		return t.placeholders.Reordered(t.FinalState().Without(ignored), got.Without(ignored))
 	}
-	found := compare(o.got)
+	found := compare(e.got)
 	if !slices.ContainsFunc(found, func(d state.Difference) bool { return !t.isOrdered[d.Source] }) {
 		return found
 	}
@@ -163,10 +163,10 @@ func (t *Test) reordered(scenario *plan.Scenario, o *execution) []state.Differen
 		for i, got := range again {
 			if slices.ContainsFunc(compare(got), func(other state.Difference) bool { return other.Source == d.Source }) != (i < repeats) {
 				t.placeholders.Unorder(d.Source)
-				o.Tolerated = append(o.Tolerated, d.Name+", which differs without a fault too")
+				e.Tolerated = append(e.Tolerated, d.Name+", which differs without a fault too")
 				break
 			}
 		}
 	}
-	return compare(o.got)
+	return compare(e.got)
 }

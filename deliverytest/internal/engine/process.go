@@ -53,7 +53,7 @@ type Process struct {
 	isHeld   bool
 	// portFor holds the port that stands for each of the program's, and listeners the first command that has listened on each.
 	portFor   map[int]int
-	listeners map[int]*host
+	listeners map[int]*sandboxOwner
 }
 
 // A work is a [op.Work] in progress.
@@ -64,15 +64,15 @@ type work struct {
 	hasTried, hasReturned bool
 
 	// For a program, isGiven reports whether the handler has been called, and refusal is its result.
-	isGiven bool
-	refusal error
+	isGiven    bool
+	handlerErr error
 	// hasArrived reports whether the message has reached the broker, or the request the program.
 	hasArrived bool
 	// collected holds the messages of a backlog. While isCollecting is set, a Sender adds to them, and sends nothing.
 	collected    []op.Delivery
 	isCollecting bool
 	// chances counts those that it has had at rest.
-	chances int
+	extraRounds int
 }
 
 func handling(message int) *work { return &work{Work: op.NewWork(message, false)} }

@@ -28,7 +28,7 @@ var errOutdated = errors.New("the program has gone on working after it seemed to
 func (t *Test) exploreProgram() ([]*plan.Scenario, []string, error) {
 	const maxAttempts = 4
 	for attempt := 1; ; attempt++ {
-		scenarios, notes, err := t.begin(t.makeFaultFreeRunsOfProgram)
+		scenarios, notes, err := t.planScenarios(t.makeFaultFreeRunsOfProgram)
 		if t.workers.Wait(); err == nil && t.IsPartial && t.fixedPort == 0 { // the time of the other runs is missing
 			t.first.goesOnWithin(t.first.watch.Timeout / 8)
 		}
@@ -43,7 +43,7 @@ func (t *Test) exploreProgram() ([]*plan.Scenario, []string, error) {
 		case attempt == maxAttempts:
 			return nil, nil, late.explainLateWork()
 		}
-		t.profile = late.findCause()
+		t.profile = late.learnFromLateWork()
 		for _, r := range t.kept {
 			r.stopAll()
 		}
@@ -56,7 +56,7 @@ func (r *run) learnProfile() { r.watch.Learn(time.Now(), func() { r.outdated.Com
 // makeFaultFreeRunsOfProgram sets t.reference and t.habits. The two runs that it needs go at once, if they can.
 func (t *Test) makeFaultFreeRunsOfProgram() (err error) {
 	var runs [2]*run
-	var refs [2]faultFreeRun
+	var ffs [2]faultFreeRun
 	var errs [2]error
 	var both sync.WaitGroup
 	for i := range runs {
@@ -70,7 +70,7 @@ func (t *Test) makeFaultFreeRunsOfProgram() (err error) {
 		both.Add(1)
 		go func() {
 			defer both.Done()
-			refs[i], errs[i] = r.learnProgram(i > 0)
+			ffs[i], errs[i] = r.learnProgram(i > 0)
 		}()
 		if t.fixedPort == 0 {
 			continue
@@ -87,8 +87,8 @@ func (t *Test) makeFaultFreeRunsOfProgram() (err error) {
 	if errs[0] != nil {
 		return first.explain(errs[0])
 	}
-	t.faultFreeRun, t.first, t.ended = refs[0], first, time.Now()
-	if err := t.compareRuns(second, refs[1], errs[1], true); err != nil {
+	t.faultFreeRun, t.first, t.ended = ffs[0], first, time.Now()
+	if err := t.compareRuns(second, ffs[1], errs[1], true); err != nil {
 		return err
 	}
 	if t.outdated.Load() == nil {
@@ -103,78 +103,78 @@ func (t *Test) makeFaultFreeRunsOfProgram() (err error) {
 }
 
 // learnProgram makes an undisturbed run that learns. The second one generates other values than the first.
-func (r *run) learnProgram(isSecond bool) (ref faultFreeRun, err error) {
+func (r *run) learnProgram(isSecond bool) (ff faultFreeRun, err error) {
 	if isSecond {
 		time.Sleep(idle.Settling / 2)
 		err = r.eachStore(op.Store.OffsetSequences)
 	}
 	if err == nil {
-		ref, err = r.runFaultFree()
+		ff, err = r.runFaultFree()
 	}
 	if err == nil {
-		err = r.awaitRelay(ref)
+		err = r.awaitRelay(ff)
 	}
-	return ref, r.suggestStopAt(cmp.Or(r.err(), err))
+	return ff, r.suggestStopAt(cmp.Or(r.err(), err))
 }
 
-func (g *program) deliverOnce() (ref faultFreeRun, err error) {
-	if l := g.watch.Learner; l != nil && g.current.awaitSettling() {
-		g.locked(func() { l.IsIdle = true })
-		g.current.sleep(idle.ShortPeriod)
-		g.locked(func() { l.IsIdle = false })
+func (prog *program) deliverOnce() (ff faultFreeRun, err error) {
+	if l := prog.watch.Learner; l != nil && prog.current.awaitSettling() {
+		prog.locked(func() { l.IsIdle = true })
+		prog.current.sleep(idle.ShortPeriod)
+		prog.locked(func() { l.IsIdle = false })
 	}
-	now, err := g.snapshot()
-	ref.IsProgram, ref.snapshots = true, []state.Snapshot{now}
-	for i := 0; i < len(g.Messages) && err == nil; i++ {
+	now, err := prog.snapshot()
+	ff.IsProgram, ff.snapshots = true, []state.Snapshot{now}
+	for i := 0; i < len(prog.Messages) && err == nil; i++ {
 		w := handling(i)
-		if now, err = g.handleOnce(w, now); err == nil {
-			ref.snapshots = append(ref.snapshots, now)
-			g.locked(func() { ref.Divide(w.Work, g.watch.IsRelay) })
+		if now, err = prog.handleOnce(w, now); err == nil {
+			ff.snapshots = append(ff.snapshots, now)
+			prog.locked(func() { ff.Divide(w.Work, prog.watch.IsRelay) })
 		}
 	}
-	g.locked(func() { ref.output = maps.Clone(g.trace.Printed) })
-	for _, l := range g.current.linksTo(isBroker) {
+	prog.locked(func() { ff.output = maps.Clone(prog.trace.Printed) })
+	for _, l := range prog.current.linksTo(isBroker) {
 		if s, ok := l.Client.(op.Subscriber); ok && len(s.UnusedSubscriptions()) > 0 {
-			ref.unusedSubscriptions = "the test sends nothing to these, which the program also reads: " + strings.Join(s.UnusedSubscriptions(), ", ")
+			ff.unusedSubscriptions = "the test sends nothing to these, which the program also reads: " + strings.Join(s.UnusedSubscriptions(), ", ")
 		}
 	}
-	return ref, err
+	return ff, err
 }
 
 // handleOnce gives the program the message of w, and returns the result. before is that so far.
-func (g *program) handleOnce(w *work, before state.Snapshot) (state.Snapshot, error) {
-	p, name, isLearning := g.current, g.Method.NameOf(w.Message), g.watch.Learner != nil
+func (prog *program) handleOnce(w *work, before state.Snapshot) (state.Snapshot, error) {
+	p, name, isLearning := prog.current, prog.Method.NameOf(w.Message), prog.watch.Learner != nil
 	for {
-		refusal, err := g.perform(w)
-		now, err := g.snapshotUnless(err)
+		handlerErr, err := prog.perform(w)
+		now, err := prog.snapshotUnless(err)
 		if err != nil {
 			return nil, err
 		}
-		switch deadLetters, err := g.countDeadLetters(); {
+		switch deadLetters, err := prog.countDeadLetters(); {
 		case err != nil:
 			return nil, err
-		case refusal != nil:
-			return nil, fmt.Errorf("%s fails: %w%s", name, refusal, p.unconnected())
-		case now.Count(g.DeadLetters) > 0:
+		case handlerErr != nil:
+			return nil, fmt.Errorf("%s fails: %w%s", name, handlerErr, p.unusedAddressHint())
+		case now.Count(prog.DeadLetters) > 0:
 			return nil, errDeadLetter
 		case deadLetters > 0:
 			return nil, fmt.Errorf("the broker moves %s to a queue for dead letters. Send one that the program can handle", name)
-		case g.outdated.Load() != nil, isLearning && g.goesOnWithin(g.suspicion(w, before, now)):
+		case prog.outdated.Load() != nil, isLearning && prog.goesOnWithin(prog.lateWorkWindow(w, before, now)):
 			return nil, errOutdated
-		case slices.ContainsFunc(p.linksTo(isUnused), func(l *link) bool { return l.backend == g.Database }):
-			return nil, errors.New("the program has had a message, but has not connected to Process.URL. It may be using another database. " + checkEnv)
-		case isLearning, len(now) >= len(g.faultFree.snapshots[w.Message+1]), !p.actsInTime():
+		case slices.ContainsFunc(p.linksTo(isUnused), func(l *link) bool { return l.backend == prog.Database }):
+			return nil, errors.New("the program has had a message, but has not connected to Process.URL. It may be using another database. " + envAdvice)
+		case isLearning, len(now) >= len(prog.faultFree.snapshots[w.Message+1]), !p.actsInTime():
 			return now, nil
 		}
 	}
 }
 
 // suspicion returns how long to watch a program at rest, whose work w has led from one result to another.
-func (g *program) suspicion(w *work, before, now state.Snapshot) time.Duration {
+func (prog *program) lateWorkWindow(w *work, before, now state.Snapshot) time.Duration {
 	switch {
-	case len(g.diff(before, now)) == 0: // it may not have begun
-		return g.watch.Timeout / 4
-	case w.Message == 0 && len(g.current.linksTo(isBroker)) > 0 && !now.HasMessages(): // a client may be filling a batch, which the next message would join
+	case len(prog.diff(before, now)) == 0: // it may not have begun
+		return prog.watch.Timeout / 4
+	case w.Message == 0 && len(prog.current.linksTo(isBroker)) > 0 && !now.HasMessages(): // a client may be filling a batch, which the next message would join
 		return idle.ShortPeriod
 	}
 	return 0
@@ -182,9 +182,9 @@ func (g *program) suspicion(w *work, before, now state.Snapshot) time.Duration {
 
 // awaitRelay returns an error if the program should publish something or poll an outbox, and has not.
 // A relay with a long period looks the same, so it waits for that first.
-func (r *run) awaitRelay(ref faultFreeRun) error {
-	final := ref.snapshots[len(ref.snapshots)-1].Without(r.Ignores)
-	handlers, _ := ref.Operations()
+func (r *run) awaitRelay(ff faultFreeRun) error {
+	final := ff.snapshots[len(ff.snapshots)-1].Without(r.Ignores)
+	handlers, _ := ff.Operations()
 	outbox, hasPoll, why := "", false, ""
 	for _, o := range handlers {
 		if table := o.Table(); o.Name.Verb == "INSERT" && state.IsOutbox(table) && !r.Ignores(table, "") {
@@ -192,7 +192,7 @@ func (r *run) awaitRelay(ref faultFreeRun) error {
 		}
 	}
 	r.locked(func() { hasPoll = r.watch.HasPoll() })
-	consumes := ref.Works[0].Delivery != nil || ref.Works[len(ref.Works)-1].Delivery != nil
+	consumes := ff.Works[0].Delivery != nil || ff.Works[len(ff.Works)-1].Delivery != nil
 	switch {
 	case len(r.current.linksTo(isBroker)) == 0, r.Ignores(state.TopicPrefix+"*", ""):
 		return nil
@@ -207,7 +207,7 @@ func (r *run) awaitRelay(ref faultFreeRun) error {
 		return errOutdated
 	}
 	return fmt.Errorf("%s%s.\nThe test has waited for %v; raise Timeout for a slower relay. If nothing is to be published, list \"publish:*\" in Ignore",
-		why, r.current.unconnected(), r.watch.Timeout)
+		why, r.current.unusedAddressHint(), r.watch.Timeout)
 }
 
 // goesOnWithin reports whether a run that learns sees late work within the given time.
@@ -221,7 +221,7 @@ func (r *run) goesOnWithin(d time.Duration) bool {
 }
 
 // findCause watches r until a window has passed without work, and returns the habits that explain its late work.
-func (r *run) findCause() *idle.Profile {
+func (r *run) learnFromLateWork() *idle.Profile {
 	l := r.watch.Learner
 	var window time.Duration
 	var since time.Time

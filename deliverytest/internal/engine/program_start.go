@@ -42,14 +42,14 @@ func (p *Process) Run(c Command) error {
 		r.becomeProgram(r.watch.Profile)
 		r.learnProfile()
 	}
-	g := r.system.(*program)
-	g.isPreparing = true
+	prog := r.system.(*program)
+	prog.isPreparing = true
 	r.mu.Unlock()
 	cmd, network, err := p.prepareCommand(c)
 	isLater, connections := false, 0
 	r.locked(func() {
 		isLater, connections = len(p.commands) > 0 && r.watch.Learner != nil, p.connections()
-		g.isPreparing, r.watch.Progress = false, time.Now()
+		prog.isPreparing, r.watch.Progress = false, time.Now()
 		if err == nil {
 			err = p.startCommand(cmd, network, c.Port)
 		}
@@ -65,7 +65,7 @@ func (p *Process) Run(c Command) error {
 		p.sleepWhile(func() bool { return p.connections() == connections && time.Now().Before(deadline) })
 		p.sleep(idle.ShortPeriod)
 	}
-	return p.waitFor(func() (string, error) { return p.unready(c.Port), nil })
+	return p.waitFor(func() (string, error) { return p.missingForStart(c.Port), nil })
 }
 
 // connections counts all that p has made. The caller holds run.mu.
@@ -133,12 +133,12 @@ func (p *Process) build(c Command) (binary command.Binary, err error) {
 func (p *Process) reserveFixed(number int, binary command.Binary) error {
 	r := p.run
 	r.mu.Lock()
-	stands := p.portFor[number]
+	mapped := p.portFor[number]
 	r.mu.Unlock()
 	switch {
-	case stands != 0 && stands != number && !binary.IsSandboxed:
+	case mapped != 0 && mapped != number && !binary.IsSandboxed:
 		return fmt.Errorf("the port %d of a binary cannot be moved by Addr. Pass the directory of its main package", number)
-	case number == 0, stands != 0:
+	case number == 0, mapped != 0:
 		return nil
 	case number < 0, number > 65535:
 		return fmt.Errorf("the Port %d is not valid", number)
@@ -164,7 +164,7 @@ func (p *Process) startCommand(cmd *exec.Cmd, network *sandbox.Network, port int
 	}
 	for _, l := range p.links {
 		if isBroker(l) && len(p.commands) == 0 { // so far, only the test has connected
-			l.own = l.Usage().Total
+			l.testConns = l.Usage().Total
 		}
 	}
 	r := p.run
@@ -201,7 +201,7 @@ func (p *Process) exited(status string) {
 }
 
 // unready returns what p must do to count as started, or "".
-func (p *Process) unready(port int) string {
+func (p *Process) missingForStart(port int) string {
 	r := p.run
 	r.mu.Lock()
 	learner, isHeld := r.watch.Learner, p.isHeld
@@ -225,10 +225,10 @@ func (p *Process) unready(port int) string {
 }
 
 // isUnused reports whether a program has made no connection to an address that it was given. The caller holds run.mu.
-func isUnused(l *link) bool { return l.Usage().Total == l.own }
+func isUnused(l *link) bool { return l.Usage().Total == l.testConns }
 
 // unconnected returns a sentence about such addresses, or "".
-func (p *Process) unconnected() string {
+func (p *Process) unusedAddressHint() string {
 	var stores, others []string
 	for _, l := range p.linksTo(func(l *link) bool { return len(p.commands) > 0 && isUnused(l) && !l.backend.IsWeb }) {
 		if isStore(l) {
@@ -240,7 +240,7 @@ func (p *Process) unconnected() string {
 	if stores == nil && others == nil {
 		return ""
 	}
-	return ".\nIt has not connected to the address that the test has for " + strings.Join(append(stores, others...), " and ") + ". " + checkEnv
+	return ".\nIt has not connected to the address that the test has for " + strings.Join(append(stores, others...), " and ") + ". " + envAdvice
 }
 
-const checkEnv = "Check the names in Env, and whether a file such as .env overrides them"
+const envAdvice = "Check the names in Env, and whether a file such as .env overrides them"

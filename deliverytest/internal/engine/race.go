@@ -24,11 +24,11 @@ import (
 // second one loses its turn if it has got its message, and is then silent for long.
 
 // repetitions is the number of times that a process may make one step in a turn.
-const repetitions = 12
+const repeatsPerTurn = 12
 
 // interleave lets a do first and b second, and returns their refusals. If mayMiss is set,
 // a may end without the step of the fault, and b then follows it.
-func (r *run) interleave(a, b *Process, first, second *work, mayMiss bool) (refusals [2]error, err error) {
+func (r *run) interleave(a, b *Process, first, second *work, mayMiss bool) (handlerErrs [2]error, err error) {
 	r.locked(func() { r.rivals = []*Process{a, b} })
 	calls := [2]*call{r.begin(a, first)}
 	for delay := time.Duration(0); r.err() == nil; time.Sleep(delay) {
@@ -42,7 +42,7 @@ func (r *run) interleave(a, b *Process, first, second *work, mayMiss bool) (refu
 		case p == b && calls[1] == nil:
 			calls[1] = r.begin(b, second)
 		case !works && calls[1] == nil && !mayMiss:
-			return refusals, r.giveUp(judge.Unreached, r.faults.Missed())
+			return handlerErrs, r.giveUp(judge.Unreached, r.faults.Missed())
 		case !works && calls[1] == nil:
 			r.locked(func() {
 				r.faults.Skip()
@@ -59,19 +59,19 @@ func (r *run) interleave(a, b *Process, first, second *work, mayMiss bool) (refu
 			r.handOver(p, "waits for something")
 		}
 	}
-	return refusals, r.err()
+	return handlerErrs, r.err()
 }
 
 // endRace waits for the calls of processes that no longer work.
-func (r *run) endRace(calls [2]*call) (refusals [2]error, err error) {
+func (r *run) endRace(calls [2]*call) (handlerErrs [2]error, err error) {
 	for i, c := range calls {
 		if err := r.await(c); err != nil {
-			return refusals, err
+			return handlerErrs, err
 		}
-		refusals[i] = c.err
+		handlerErrs[i] = c.err
 	}
 	r.locked(func() { r.rivals = nil })
-	return refusals, nil
+	return handlerErrs, nil
 }
 
 // handOver gives the turn of p to its rival.
@@ -126,7 +126,7 @@ func (r *run) giveTurn(p *Process) {
 // since p may be polling for a lock that the rival holds. count is the number of repeats so far.
 func (r *run) yieldIfSpinning(p *Process, count int) {
 	rival := r.rivalOf(p)
-	if count%repetitions == 0 && r.turn == p && rival != nil && rival.Phase == idle.Working {
+	if count%repeatsPerTurn == 0 && r.turn == p && rival != nil && rival.Phase == idle.Working {
 		r.giveTurn(rival)
 	}
 }

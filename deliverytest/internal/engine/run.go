@@ -40,7 +40,7 @@ type run struct {
 	deadLetters int
 	calls       []*call
 	// isEnough, if set, may end each wait for a call.
-	isEnough func() bool
+	isVerdictKnown func() bool
 
 	mu      sync.Mutex
 	changed sync.Cond // the turn, or the phase of a process
@@ -94,7 +94,7 @@ type system interface {
 	// The callers of these methods do not.
 
 	// perform does w in the current process. refusal is the error of the call, and err the problem of the run.
-	perform(w *work) (refusal, err error)
+	perform(w *work) (handlerErr, err error)
 	// settle lets the work that follows a message end. Unless the result is then one of want, it lets time pass.
 	settle(message int, want []state.Snapshot) error
 	// awaited returns want if it may seem done before it has that result although nothing fails, and otherwise nil.
@@ -115,7 +115,7 @@ func (t *Test) newRun(from *template) (*run, error) {
 	r.open, r.states, r.deduplicated = map[serverKey]op.Server{}, map[string]*sharedState{}, map[[2]string]bool{}
 	r.changed.L, r.watch = &r.mu, idle.Watch{Profile: new(idle.Profile), Faults: &r.faults}
 	r.clock = state.Clock{Epoch: t.pool.epoch, Began: time.Now()}
-	r.become(function{r}, 30*time.Second, 12)
+	r.setSystem(function{r}, 30*time.Second, 12)
 	if from == nil {
 		return r, nil
 	}
@@ -137,7 +137,7 @@ func (t *Test) newRun(from *template) (*run, error) {
 }
 
 // become sets the subject, and the limits that the test has left to its defaults.
-func (r *run) become(s system, timeout time.Duration, attempts int) {
+func (r *run) setSystem(s system, timeout time.Duration, attempts int) {
 	r.system, r.watch.Timeout, r.faults.Attempts = s, cmp.Or(r.Timeout, timeout), cmp.Or(r.Attempts, attempts)
 }
 
@@ -166,8 +166,8 @@ func (r *run) giveUpLocked(kind judge.ProblemKind, text string) error {
 		if kind == judge.TimedOut && r.faults.HasStalled() {
 			kind = judge.Stalled
 		}
-		if refusal := r.refusal(); refusal != "" {
-			kind, text = judge.Misuse, text+".\nBefore that, "+refusal
+		if refused := r.refusedPortText(); refused != "" {
+			kind, text = judge.Misuse, text+".\nBefore that, "+refused
 		}
 		r.problem = &judge.Problem{Kind: kind, Text: text}
 		close(r.over)
@@ -203,7 +203,7 @@ func (r *run) newProcess() (*Process, error) {
 		return nil, r.problem
 	}
 	p := &Process{Tracker: r.watch.NewTracker(), run: r, sessions: map[op.Session]int{}, letOthersStart: func() {}}
-	p.portFor, p.listeners = map[int]int{}, map[int]*host{}
+	p.portFor, p.listeners = map[int]int{}, map[int]*sandboxOwner{}
 	p.ctx, p.cancel = context.WithCancel(context.Background())
 	r.processes = append(r.processes, p)
 	return p, nil
@@ -245,7 +245,7 @@ func (r *run) spawn(resumed *work, isStandby bool) (*Process, error) {
 }
 
 // live returns the current process, or starts one in its place, which then takes over resumed.
-func (r *run) live(resumed *work) (p *Process, err error) {
+func (r *run) liveProcess(resumed *work) (p *Process, err error) {
 	if p := r.current; p != nil {
 		if !p.is(idle.Ended) {
 			return p, nil

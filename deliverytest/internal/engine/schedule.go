@@ -86,7 +86,7 @@ func shareFor(p *Process) (int, error) {
 }
 
 // withRun calls play for a new run that takes the given share, and returns that run when it has ended. It is nil if it could not begin.
-func (t *Test) withRun(from *template, share int, play func(*run) error) (*run, error) {
+func (t *Test) withRun(from *template, share int, execute func(*run) error) (*run, error) {
 	if t.isShared || t.fixedPort != 0 {
 		t.oneRun.lock()
 		defer t.oneRun.unlock()
@@ -101,7 +101,7 @@ func (t *Test) withRun(from *template, share int, play func(*run) error) (*run, 
 	if err != nil {
 		return nil, err
 	}
-	err = play(r)
+	err = execute(r)
 	r.close()
 	return r, cmp.Or(r.err(), err) // the problem of a run is the cause of its other errors
 }
@@ -123,9 +123,9 @@ func (t *Test) executeAhead(scenarios []*plan.Scenario) {
 		t.workers.Add(1)
 		go func() {
 			defer t.workers.Done()
-			for play := range queue {
+			for execute := range queue {
 				if !t.isDone.Load() && t.outdated.Load() == nil {
-					play()
+					execute()
 				}
 			}
 		}()

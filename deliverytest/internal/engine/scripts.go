@@ -18,17 +18,17 @@ var scripts = [...]func(r *run, messages []int) ([]state.Snapshot, error){
 	plan.Race:       (*run).raceHandlers,
 	plan.Redeliver:  (*run).redeliver,
 	plan.Request:    (*run).requestOnce,
-	plan.Overtake:   (*run).overtake,
+	plan.Overtake:   (*run).nextMessageDuringHang,
 	plan.RelayRace:  (*run).raceRelays,
 	plan.Order:      (*run).reorder,
 	plan.OutOfOrder: (*run).outOfOrder,
 
 	plan.Backlog:      (*run).backlog,
-	plan.Poison:       (*run).poison,
+	plan.Poison:       (*run).malformedMessage,
 	plan.RelayBacklog: (*run).relayBacklog,
 	plan.Reconnect:    (*run).reconnect,
 	plan.FirstRequest: (*run).firstRequest,
-	plan.Regroup:      (*run).regroup,
+	plan.Regroup:      (*run).rebalance,
 }
 
 // replay delivers the messages from one index up to another, and leaves their steps out of the story.
@@ -47,40 +47,40 @@ func (r *run) replay(from, to int) error {
 // want is the right result afterwards, if it is known.
 func (r *run) deliver(want []state.Snapshot, queue ...int) error {
 	const maxDeliveries = 5 // while no other message succeeds
-	isReplayed := map[int]bool{}
-	for fruitless := 0; len(queue) > 0; {
+	wasDeadLetter := map[int]bool{}
+	for failedRounds := 0; len(queue) > 0; {
 		var again []int
-		var lastRefusal error
+		var lastHandlerErr error
 		for _, i := range queue {
-			refusal, err := r.system.perform(handling(i))
+			handlerErr, err := r.system.perform(handling(i))
 			if err != nil {
 				return err
 			}
-			if refusal != nil {
-				again, lastRefusal = append(again, i), refusal
+			if handlerErr != nil {
+				again, lastHandlerErr = append(again, i), handlerErr
 				continue
 			}
-			fruitless = 0
+			failedRounds = 0
 			switch isDeadLetter, err := r.conclude(i, want); {
 			case err != nil:
 				return err
-			case isDeadLetter && isReplayed[i]:
+			case isDeadLetter && wasDeadLetter[i]:
 				return r.giveUp(judge.Undeliverable, r.Method.NameOf(i)+" ends as a dead letter each time, although no server fails")
 			case isDeadLetter:
-				again, isReplayed[i] = append(again, i), true
+				again, wasDeadLetter[i] = append(again, i), true
 			}
 		}
-		if queue = again; lastRefusal == nil {
+		if queue = again; lastHandlerErr == nil {
 			continue
 		}
 		var err error
-		switch fruitless++; {
-		case fruitless == maxDeliveries:
+		switch failedRounds++; {
+		case failedRounds == maxDeliveries:
 			return r.giveUp(judge.Unacknowledged, fmt.Sprintf("%s is never acknowledged: %v\n"+
-				"If the service's consume loop acknowledges after this error, the test's Handler must return nil for it", r.Method.NameOf(queue[0]), lastRefusal))
-		case fruitless == maxDeliveries-1: // it may wait for the lease of an earlier delivery to end
+				"If the service's consume loop acknowledges after this error, the test's Handler must return nil for it", r.Method.NameOf(queue[0]), lastHandlerErr))
+		case failedRounds == maxDeliveries-1: // it may wait for the lease of an earlier delivery to end
 			err = r.shiftTimes(aDay)
-		case fruitless > 1:
+		case failedRounds > 1:
 			err = r.shiftTimes(anHour)
 		}
 		if err != nil {
@@ -99,7 +99,7 @@ func (r *run) conclude(message int, want []state.Snapshot) (isDeadLetter bool, e
 }
 
 // attempt delivers the messages before i as usual, and then i once.
-func (r *run) attempt(i int) (refusal, err error) {
+func (r *run) attempt(i int) (handlerErr, err error) {
 	if err := r.replay(0, i); err != nil {
 		return nil, err
 	}
@@ -120,7 +120,7 @@ func (r *run) raceHandlers(messages []int) ([]state.Snapshot, error) {
 		return nil, err
 	}
 	// Ahead of its predecessor, a may take another path than in the reference. Then there is no such race.
-	refusals, err := r.system.race(handling(a), handling(b), a > b)
+	handlerErrs, err := r.system.race(handling(a), handling(b), a > b)
 	if err != nil {
 		return nil, err
 	}
@@ -130,7 +130,7 @@ func (r *run) raceHandlers(messages []int) ([]state.Snapshot, error) {
 	}
 	var again []int
 	for i, message := range messages {
-		if refusals[i] != nil || isDeadLetter { // the loser of a race may fail; which one is the dead letter is not known
+		if handlerErrs[i] != nil || isDeadLetter { // the loser of a race may fail; which one is the dead letter is not known
 			again = append(again, message)
 		}
 	}
@@ -155,12 +155,12 @@ func (r *run) redeliver(messages []int) ([]state.Snapshot, error) {
 
 func (r *run) requestOnce(messages []int) ([]state.Snapshot, error) {
 	i := messages[0]
-	refusal, err := r.attempt(i)
+	handlerErr, err := r.attempt(i)
 	if err != nil {
 		return nil, err
 	}
 	want := r.faultFree.after(i)
-	if refusal != nil {
+	if handlerErr != nil {
 		want = append(want, r.faultFree.snapshots[i])
 	}
 	_, err = r.conclude(i, want)
@@ -168,14 +168,14 @@ func (r *run) requestOnce(messages []int) ([]state.Snapshot, error) {
 }
 
 // overtake leaves the next message to [program.attend], which sends it when the step of the fault hangs.
-func (r *run) overtake(messages []int) ([]state.Snapshot, error) {
+func (r *run) nextMessageDuringHang(messages []int) ([]state.Snapshot, error) {
 	i := messages[0]
-	refusal, err := r.attempt(i)
+	handlerErr, err := r.attempt(i)
 	if err != nil {
 		return nil, err
 	}
 	want := r.faultFree.after(i + 1)
-	if refusal != nil { // it has given up waiting for the step that hangs
+	if handlerErr != nil { // it has given up waiting for the step that hangs
 		want = append(want, r.faultFree.after(i)...)
 	}
 	if isDeadLetter, err := r.conclude(i, want); err != nil || !isDeadLetter {
@@ -215,11 +215,11 @@ func (r *run) outOfOrder(messages []int) ([]state.Snapshot, error) {
 	}
 	var waiting []int
 	for i := late + 1; i <= newest; i++ {
-		refusal, err := r.system.perform(handling(i))
+		handlerErr, err := r.system.perform(handling(i))
 		if err != nil {
 			return nil, err
 		}
-		if refusal != nil {
+		if handlerErr != nil {
 			waiting = append(waiting, i)
 		}
 	}

@@ -20,8 +20,8 @@ import (
 // set, the first is made unreadable. It returns their work, which the next process takes over.
 //
 // A process must have subscribed first, or the broker would not keep them. Its Sender only collects them.
-func (r *run) queueUp(messages []int, isSpoiled bool) (*work, error) {
-	p, err := r.live(nil)
+func (r *run) buildBacklog(messages []int, isMalformed bool) (*work, error) {
+	p, err := r.liveProcess(nil)
 	if err != nil {
 		return nil, err
 	}
@@ -49,7 +49,7 @@ func (r *run) queueUp(messages []int, isSpoiled bool) (*work, error) {
 		return nil, err
 	}
 	for i, d := range w.collected {
-		if i == 0 && isSpoiled {
+		if i == 0 && isMalformed {
 			d.Body = d.Malformed()
 		}
 		// What the broker has dropped with the process is missing from the result.
@@ -64,7 +64,7 @@ func (r *run) queueUp(messages []int, isSpoiled bool) (*work, error) {
 
 func (r *run) backlog(messages []int) ([]state.Snapshot, error) {
 	want := r.faultFree.after(1)
-	w, err := r.queueUp(messages, false)
+	w, err := r.buildBacklog(messages, false)
 	if err == nil {
 		_, err = r.system.perform(w)
 	}
@@ -81,7 +81,7 @@ func (r *run) backlog(messages []int) ([]state.Snapshot, error) {
 }
 
 // errEnough ends the wait for a program whose verdict is known, although it is not at rest.
-var errEnough = errors.New("the verdict is known")
+var errVerdictKnown = errors.New("the verdict is known")
 
 // differs reports whether the result so far is none of want, or cannot be read.
 func (r *run) differs(want []state.Snapshot) bool {
@@ -90,18 +90,18 @@ func (r *run) differs(want []state.Snapshot) bool {
 }
 
 // poison ends once the good message has taken effect, since a program may go on trying the other.
-func (r *run) poison(messages []int) ([]state.Snapshot, error) {
+func (r *run) malformedMessage(messages []int) ([]state.Snapshot, error) {
 	want := r.faultFree.after(0)
-	w, err := r.queueUp(messages, true)
+	w, err := r.buildBacklog(messages, true)
 	if err != nil {
 		return nil, err
 	}
 	r.locked(r.faults.Begin)
-	r.isEnough = func() bool { return !r.differs(want) }
+	r.isVerdictKnown = func() bool { return !r.differs(want) }
 	if _, err = r.system.perform(w); err == nil {
 		err = r.system.settle(0, want)
 	}
-	if r.isEnough = nil; errors.Is(err, errEnough) {
+	if r.isVerdictKnown = nil; errors.Is(err, errVerdictKnown) {
 		return want, nil
 	}
 	return want, err
@@ -114,10 +114,10 @@ func (r *run) relayBacklog(messages []int) ([]state.Snapshot, error) {
 	var want []state.Snapshot
 	for _, i := range messages {
 		w, want = handling(i), r.faultFree.after(i)
-		refusal, err := r.system.perform(w)
+		handlerErr, err := r.system.perform(w)
 		if err != nil {
 			return nil, err
-		} else if refusal != nil { // it may have waited for the connection of the relay
+		} else if handlerErr != nil { // it may have waited for the connection of the relay
 			want = append(want, r.faultFree.snapshots[i])
 			break
 		}
@@ -139,10 +139,10 @@ func (r *run) firstRequest(messages []int) ([]state.Snapshot, error) {
 		return nil, err
 	}
 	r.locked(func() { r.watch.Mode = idle.FaultFree })
-	refusal, err := r.system.perform(handling(messages[0]))
+	handlerErr, err := r.system.perform(handling(messages[0]))
 	got, err := r.snapshotUnless(err)
 	want := r.faultFree.snapshots[messages[0]+1].Without(r.Ignores)
-	for err == nil && refusal == nil && len(got.Unsent(want)) > 0 && r.current.actsInTime() {
+	for err == nil && handlerErr == nil && len(got.Unsent(want)) > 0 && r.current.actsInTime() {
 		_, err = r.system.perform(r.current.work)
 		got, err = r.snapshotUnless(err)
 	}
@@ -150,7 +150,7 @@ func (r *run) firstRequest(messages []int) ([]state.Snapshot, error) {
 		r.stopAll()
 		got, err = r.snapshot()
 	}
-	if refusal != nil { // it may refuse until it is ready
+	if handlerErr != nil { // it may refuse until it is ready
 		return []state.Snapshot{got}, err
 	}
 	return []state.Snapshot{slices.Concat(got, got.Unsent(want))}, err
@@ -159,10 +159,10 @@ func (r *run) firstRequest(messages []int) ([]state.Snapshot, error) {
 // awaitRequest returns the actions that hold back a statement of a server's start for a moment.
 // If the server's port is open by then, the statement also waits until a request has been answered.
 // The caller holds run.mu.
-func (g *program) awaitRequest(p *Process, o op.Operation) []action {
+func (prog *program) awaitRequest(p *Process, o op.Operation) []action {
 	const moment = 100 * time.Millisecond
 	const longest = 3 * idle.ShortPeriod // for all statements together, since the request may need one of them
-	if g.heldAtStart > longest {
+	if prog.heldAtStart > longest {
 		return nil
 	}
 	port := p.portFor[p.ports[0]]
@@ -170,18 +170,18 @@ func (g *program) awaitRequest(p *Process, o op.Operation) []action {
 	isOpen := false
 	return []action{
 		sleep(moment),
-		ioCall(func() { isOpen = !p.is(idle.Ended) && g.machine.isOpen(port) }),
+		ioCall(func() { isOpen = !p.is(idle.Ended) && prog.machine.isOpen(port) }),
 		update(func() {
 			if isOpen {
-				g.trace.Operation(p.name, o.Text, g.faults.Last().Kind.Remark)
+				prog.trace.Operation(p.name, o.Text, prog.faults.Last().Kind.Remark)
 			}
 		}),
 		pollWhile{condition: func() bool {
-			isAnswered := p.work != nil && p.work.Counts[op.Acknowledgement] > 0
-			return isOpen && !isAnswered && g.heldAtStart+time.Since(began) < longest
+			hasResponded := p.work != nil && p.work.Counts[op.Acknowledgement] > 0
+			return isOpen && !hasResponded && prog.heldAtStart+time.Since(began) < longest
 		}},
 		update(func() {
-			g.heldAtStart += time.Since(began)
+			prog.heldAtStart += time.Since(began)
 			if isOpen {
 				p.Advances(time.Now())
 			}
@@ -193,11 +193,11 @@ func (g *program) awaitRequest(p *Process, o op.Operation) []action {
 //
 // A publish that meets the broken connection has the harm of a failure. A program that does not even try to connect again has one of its own.
 func (r *run) reconnect(messages []int) ([]state.Snapshot, error) {
-	var severed []*link
+	var interrupted []*link
 	var overdue time.Time
 	// away returns a broker that the process has lost, and has not dialled since.
-	away := func() string {
-		for _, l := range severed {
+	lostBroker := func() string {
+		for _, l := range interrupted {
 			if l.Usage().Refused == 0 && !r.current.is(idle.Ended) && slices.Contains(r.current.linksTo(isBroker), l) {
 				return l.backend.Name
 			}
@@ -205,27 +205,27 @@ func (r *run) reconnect(messages []int) ([]state.Snapshot, error) {
 		return ""
 	}
 	// A relay that keeps failing on its old connection seems to make progress.
-	r.isEnough = func() bool {
-		return away() != "" && time.Now().After(overdue) && r.differs(r.faultFree.after(messages[0]))
+	r.isVerdictKnown = func() bool {
+		return lostBroker() != "" && time.Now().After(overdue) && r.differs(r.faultFree.after(messages[0]))
 	}
 	want, err := r.afterChange(messages[0], func(l *link) (lost string, err error) {
 		if c, ok := l.Client.(op.Restarter); ok {
-			lost, err = c.Restart(l.own)
+			lost, err = c.Restart(l.testConns)
 		}
-		if l.Interrupt(l.own) > 0 {
-			severed, overdue = append(severed, l), time.Now().Add(3*r.watch.Timeout)
+		if l.Interrupt(l.testConns) > 0 {
+			interrupted, overdue = append(interrupted, l), time.Now().Add(3*r.watch.Timeout)
 		}
 		return l.backend.Name + " restarts" + lost, err
 	})
-	switch r.isEnough = nil; {
-	case errors.Is(err, errEnough):
+	switch r.isVerdictKnown = nil; {
+	case errors.Is(err, errVerdictKnown):
 		want = r.faultFree.after(messages[0])
 	case err != nil, !r.differs(want):
 		return want, err
 	default: // no usual backoff is near this
 		overdue = time.Now().Add(r.watch.Timeout * 3 / 5)
 	}
-	for name := away(); name != ""; name = away() {
+	for name := lostBroker(); name != ""; name = lostBroker() {
 		if time.Now().After(overdue) {
 			return nil, r.giveUp(judge.Stalled, "the program does not try to connect to "+name+" again")
 		}
@@ -235,7 +235,7 @@ func (r *run) reconnect(messages []int) ([]state.Snapshot, error) {
 }
 
 // regroup lets the group of an idle program rebalance.
-func (r *run) regroup(messages []int) ([]state.Snapshot, error) {
+func (r *run) rebalance(messages []int) ([]state.Snapshot, error) {
 	return r.afterChange(messages[0], func(l *link) (string, error) {
 		if c, ok := l.Client.(op.Rebalancer); ok {
 			c.Rebalance()
@@ -265,19 +265,19 @@ func (r *run) afterChange(i int, change func(*link) (string, error)) ([]state.Sn
 	}
 	// A server may refuse requests until it has connected again, and its client then repeats them.
 	for deadline := time.Now().Add(2 * r.watch.Timeout); ; time.Sleep(idle.ShortPeriod) {
-		refusal, err := r.system.perform(handling(i))
+		handlerErr, err := r.system.perform(handling(i))
 		got, err := r.snapshotUnless(err)
 		switch none := r.faultFree.snapshots[i : i+1]; {
 		case err != nil:
 			return nil, err
-		case refusal != nil && r.Method == plan.Requests && len(r.differences(none, got)) > 0:
+		case handlerErr != nil && r.Method == plan.Requests && len(r.differences(none, got)) > 0:
 			want = slices.Concat(want, none)
 			fallthrough
-		case refusal == nil:
+		case handlerErr == nil:
 			_, err = r.conclude(i, want)
 			return want, err
 		case time.Now().After(deadline):
-			return nil, r.giveUp(judge.Stalled, fmt.Sprintf("the program still refuses %s after %v: %v", r.Method.NameOf(i), 2*r.watch.Timeout, refusal))
+			return nil, r.giveUp(judge.Stalled, fmt.Sprintf("the program still refuses %s after %v: %v", r.Method.NameOf(i), 2*r.watch.Timeout, handlerErr))
 		}
 	}
 }

@@ -56,18 +56,18 @@ func (t *Test) Hide(report string) string {
 
 // hide returns what the code under test has printed or returned, without the known secrets, and without what looks like one.
 func (r *run) hide(text string) string {
-	var own secrets
-	own.add(r.Password)
+	var local secrets
+	local.add(r.Password)
 	for _, secret := range state.SecretsIn(text) {
 		if r.mayBeSecret(secret) {
-			own.add(secret)
+			local.add(secret)
 		}
 	}
-	return r.secrets.hide(own.hide(text))
+	return r.secrets.hide(local.hide(text))
 }
 
 // hidden is [run.hide] for an error.
-func (r *run) hidden(err error) error {
+func (r *run) hideError(err error) error {
 	if err == nil {
 		return nil
 	}

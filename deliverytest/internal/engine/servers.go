@@ -36,8 +36,8 @@ type link struct {
 	backend *op.Backend
 	server  op.Server
 	// consumer is set for a broker, and own then counts the connections that the test has made in Start.
-	consumer op.Consumer
-	own      int
+	consumer  op.Consumer
+	testConns int
 }
 
 func isBroker(l *link) bool { return l.consumer != nil }
@@ -285,8 +285,8 @@ func (r *run) differences(want []state.Snapshot, got state.Snapshot) []state.Dif
 
 func (r *run) countDeadLetters() (total int, err error) {
 	for key, server := range r.all() {
-		if parker, ok := server.(op.DeadLetterCounter); ok {
-			n, err := parker.DeadLetters()
+		if counter, ok := server.(op.DeadLetterCounter); ok {
+			n, err := counter.DeadLetters()
 			if err != nil {
 				return 0, fmt.Errorf("asking %s for its dead letters: %w", key.backend.Name, err)
 			}

@@ -58,18 +58,18 @@ type Test struct {
 	template     *template
 	placeholders *state.Placeholders
 	faultFreeRun
-	traits
+	findings
 	// first is the run of the reference. ended is its end, and learned the start of the latest run that it was compared with.
-	first          *run
-	ended, learned time.Time
+	first             *run
+	ended, comparedAt time.Time
 	// outdated is set to a run whose late work has shown the reference to be incomplete.
 	outdated *atomic.Pointer[run]
 	// kept holds the runs that stay open until the end of the test.
 	kept []*run
 	// others holds the result of each other order of messages that was tried, and isOrdered the topics whose order is known to be fixed.
-	others    map[string][]state.Snapshot
-	isOrdered map[string]bool
-	inboxes   func() []string
+	otherOrders map[string][]state.Snapshot
+	isOrdered   map[string]bool
+	inboxes     func() []string
 	// isRelayIdle reports whether the relay of a function has done nothing in any run so far.
 	isRelayIdle bool
 	schedule
@@ -79,7 +79,7 @@ type Test struct {
 func New(spec *Spec) *Test { return newTest(spec, new(localMachine), sharedPool) }
 
 func newTest(spec *Spec, m machine, p *pool) *Test {
-	t := &Test{Spec: spec, machine: m, pool: p, outdated: new(atomic.Pointer[run]), others: map[string][]state.Snapshot{}, isOrdered: map[string]bool{}}
+	t := &Test{Spec: spec, machine: m, pool: p, outdated: new(atomic.Pointer[run]), otherOrders: map[string][]state.Snapshot{}, isOrdered: map[string]bool{}}
 	t.share, t.inboxes = capacity/functionRuns, sync.OnceValue(t.findInboxes)
 	t.oneRun = newChanMutex()
 	return t
@@ -90,17 +90,17 @@ func (t *Test) Explore() (scenarios []*plan.Scenario, notes []string, err error)
 	if t.template, err = t.newTemplate(); err != nil {
 		return nil, nil, err
 	}
-	if t.traits = t.template.traits; t.profile != nil {
+	if t.findings = t.template.findings; t.profile != nil {
 		return t.exploreProgram()
 	}
-	return t.begin(t.makeFaultFreeRunOfFunction)
+	return t.planScenarios(t.makeFaultFreeRunOfFunction)
 }
 
 // maxScenarios is a limit at which a test takes minutes, since each run delivers the earlier messages again.
 const maxScenarios = 3000
 
 // begin makes a reference with the given function, and starts to play its trials.
-func (t *Test) begin(makeFaultFreeRun func() error) (scenarios []*plan.Scenario, notes []string, err error) {
+func (t *Test) planScenarios(makeFaultFreeRun func() error) (scenarios []*plan.Scenario, notes []string, err error) {
 	t.placeholders, t.faultFreeRun = state.NewPlaceholders(t.template.rows, strings.Join(t.Messages, "\n")), faultFreeRun{}
 	if err := makeFaultFreeRun(); err != nil {
 		return nil, nil, err
