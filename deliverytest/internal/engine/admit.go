@@ -33,7 +33,7 @@ func (r *run) admit(through *Process, o op.Operation) decision {
 	p := r.actor(through)
 	r.hasCrossed = r.hasCrossed || p != through
 	switch {
-	case p.hasEnded():
+	case p.hasEnded(): // the operation is cut below
 	case o.Kind == op.Rollback && (p.work == nil || p.Phase == idle.Idle): // database/sql rolls back when a context ends
 	case o.Kind == op.Rollback: // a rollback gets no fault, since its failure would show nothing
 		r.trace.Operation(p.name, o.Text, "")

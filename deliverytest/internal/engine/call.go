@@ -97,7 +97,8 @@ func (r *run) prepare(name string, f func() error) error {
 func (r *run) begin(p *Process, w *work) *call {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	name, task := "the handler", r.system.task(p, w)
+	name := "the handler"
+	task := r.system.task(p, w)
 	if w.IsRelay {
 		name = "the relay"
 	}
@@ -125,7 +126,8 @@ func (r *run) begin(p *Process, w *work) *call {
 
 // gets adds to the story that p gets a message. The caller holds r.mu.
 func (r *run) traceDelivery(p *Process, message int) {
-	r.trace.Event(p.name, fmt.Sprintf("gets %s: %s", r.Method.NameOf(message), state.Short(r.Messages[message])), "")
+	text := fmt.Sprintf("gets %s: %s", r.Method.NameOf(message), state.Short(r.Messages[message]))
+	r.trace.Event(p.name, text, "")
 }
 
 // await waits for the end of c, and returns the problem of the run.
@@ -164,7 +166,9 @@ func (r *run) checkTime(c *call, multiple time.Duration) error {
 	var s system
 	var isOpening bool
 	r.locked(func() {
-		if s, isOpening = r.system, r.isOpening; c.began.Before(r.opened) {
+		s = r.system
+		isOpening = r.isOpening
+		if c.began.Before(r.opened) {
 			c.began = r.opened
 		}
 	})
@@ -182,7 +186,8 @@ func (r *run) whyStuck(otherwise string) string {
 		}
 	}
 	r.mu.Lock()
-	p, f := r.turn, r.faults.Clone()
+	p := r.turn
+	f := r.faults.Clone()
 	r.mu.Unlock()
 	switch {
 	case p == nil:

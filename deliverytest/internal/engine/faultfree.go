@@ -54,7 +54,7 @@ func (t *Test) newTemplate() (*template, error) {
 	}
 	r.stopAll()
 	rows, err := r.rows()
-	made := &template{r.stores(), rows, findings{fixedPort: r.fixedPort}}
+	made := &template{stores: r.stores(), rows: rows, findings: findings{fixedPort: r.fixedPort}}
 	if r.watch.Learner != nil {
 		made.profile = r.watch.Lasting()
 	}
@@ -130,7 +130,8 @@ func (t *Test) checkEffect(i int) error {
 	}
 	isWork := func(d state.Difference) bool { return !state.IsInbox(d.Source) }
 	writesBesideInbox := func(o op.Operation) bool {
-		return o.IsStatement() && slices.Contains([]string{"INSERT", "UPDATE", "DELETE"}, o.Name.Verb) && !state.IsInbox(o.Table())
+		return o.IsStatement() && slices.Contains([]string{"INSERT", "UPDATE", "DELETE"}, o.Name.Verb) &&
+			!state.IsInbox(o.Table())
 	}
 	what := ""
 	switch {
@@ -196,7 +197,8 @@ func (t *Test) compareRuns(r *run, again faultFreeRun, err error, hasSameSeed bo
 	}
 	var seen [2][]state.Snapshot
 	for i, want := range t.snapshots {
-		seen[0], seen[1] = append(seen[0], want.Without(t.Ignores)), append(seen[1], again.snapshots[i].Without(t.Ignores))
+		seen[0] = append(seen[0], want.Without(t.Ignores))
+		seen[1] = append(seen[1], again.snapshots[i].Without(t.Ignores))
 	}
 	t.placeholders.Learn(seen[0], seen[1])
 	for _, d := range t.placeholders.Reordered(seen[0][len(t.Messages)], seen[1][len(t.Messages)]) {
@@ -214,7 +216,8 @@ func (t *Test) compareRuns(r *run, again faultFreeRun, err error, hasSameSeed bo
 			}
 			slices.Sort(patterns)
 			return r.explain(fmt.Errorf("two runs end differently, so that nothing can be compared: in the second, %s.\n"+
-				"Make a random choice repeatable, or add to Ignore: %s\n%s", differences[0].Text, strings.Join(slices.Compact(patterns), ", "), advice))
+				"Make a random choice repeatable, or add to Ignore: %s\n%s",
+				differences[0].Text, strings.Join(slices.Compact(patterns), ", "), advice))
 		}
 	}
 	return nil

@@ -58,7 +58,8 @@ func (f function) task(p *Process, w *work) func() error {
 	} else {
 		f.traceDelivery(p, w.Message)
 	}
-	if w.hasReturned = false; !slices.ContainsFunc(p.links, isBroker) {
+	w.hasReturned = false
+	if !slices.ContainsFunc(p.links, isBroker) {
 		return call
 	}
 	return func() error { // a client that waits for no answer may not have sent its message yet
@@ -99,7 +100,8 @@ func (f function) finish(p *Process, w *work, err error) error {
 	default:
 		f.trace.Event(p.name, "returns nil", "")
 	}
-	if p.Phase = idle.Idle; p.lostConfirmation { // it is up to main to connect to the broker again
+	p.Phase = idle.Idle
+	if p.lostConfirmation { // it is up to main to connect to the broker again
 		p.end()
 	}
 	return err
@@ -136,23 +138,28 @@ func (f function) drain(w *work, want []state.Snapshot) (ends []int, err error) 
 	before, err := f.snapshot()
 	for round, hasShifted := 0, false; err == nil; round++ {
 		if round == maxRounds {
-			return ends, f.giveUp(judge.TimedOut, fmt.Sprintf("the relay still publishes or changes something after %d rounds", maxRounds))
+			return ends, f.giveUp(judge.TimedOut,
+				fmt.Sprintf("the relay still publishes or changes something after %d rounds", maxRounds))
 		}
 		w.hasTried = false
 		_, err = f.perform(w)
 		var after state.Snapshot
-		switch after, err = f.snapshotUnless(err); {
-		case err != nil:
-		case w.hasTried, len(f.diff(before, after)) > 0:
-			hasShifted, ends = false, append(ends, len(w.Operations))
+		after, err = f.snapshotUnless(err)
+		switch {
+		case err != nil: // the loop ends
+		case w.hasTried, len(f.diff(before, after)) > 0: // the round has done something
+			hasShifted = false
+			ends = append(ends, len(w.Operations))
 			f.locked(func() { f.hasRelayed = true })
-		case want == nil, len(f.differences(want, after)) == 0:
+		case want == nil, len(f.differences(want, after)) == 0: // the relay is done
 			return ends, nil
-		case !hasShifted:
-			hasShifted, err = true, f.shiftTimes(anHour)
+		case !hasShifted: // a lease or a backoff may hold a row
+			hasShifted = true
+			err = f.shiftTimes(anHour)
 		case f.mayHoldLongLease(f.differences(want, after)):
 			err = f.shiftTimes(aDay)
 		default:
+			// Shifting the timestamps has not helped.
 			return ends, nil
 		}
 		before = after
@@ -185,7 +192,9 @@ func (f function) relayWork(message int) (*work, error) {
 
 func (f function) checkTime(c *call, multiple time.Duration) error {
 	f.mu.Lock()
-	limit, isRace, isRelay := f.watch.Timeout+f.watch.ResponseDelay, f.rivals != nil, f.turn != nil && f.turn.work != nil && f.turn.work.IsRelay
+	limit := f.watch.Timeout + f.watch.ResponseDelay
+	isRace := f.rivals != nil
+	isRelay := f.turn != nil && f.turn.work != nil && f.turn.work.IsRelay
 	f.mu.Unlock()
 	hint := ""
 	switch {
@@ -218,17 +227,22 @@ func (f function) deliverOnce() (ff faultFreeRun, err error) {
 		}
 		// A relay that only marks its rows has sent nothing, or not through Publish.
 		isNew := func(source string) bool { return !slices.Contains(handled.Sources(), source) }
-		relayActs = relayActs || slices.ContainsFunc(relay.Operations, op.Operation.IsOutgoing) || slices.ContainsFunc(now.Sources(), isNew)
+		relayActs = relayActs || slices.ContainsFunc(relay.Operations, op.Operation.IsOutgoing) ||
+			slices.ContainsFunc(now.Sources(), isNew)
 		hasRows = hasRows || slices.ContainsFunc(handled.Sources(), func(source string) bool {
 			return state.IsOutbox(source) || judge.Relay{Operations: relay.Operations}.Uses(source, "")
 		})
 		last := len(ends) - 1
-		ff.snapshots, ff.Works = append(ff.snapshots, now), append(ff.Works, plan.Work{
-			Handler: w.Routed(len(w.Operations)), Relay: relay.Routed(ends[last]), FirstRound: relay.Routed(ends[min(1, last)]), Acks: []op.ID{op.Acknowledgement.First()},
+		ff.snapshots = append(ff.snapshots, now)
+		ff.Works = append(ff.Works, plan.Work{
+			Handler:    w.Routed(len(w.Operations)),
+			Relay:      relay.Routed(ends[last]),
+			FirstRound: relay.Routed(ends[min(1, last)]),
+			Acks:       []op.ID{op.Acknowledgement.First()},
 		})
 	}
 	switch {
-	case err != nil:
+	case err != nil: // the error is returned as it is
 	case now.Count(f.DeadLetters) > 0:
 		err = errDeadLetter
 	case f.current.hasRelay() && !relayActs && hasRows && !now.HasMessages():
@@ -247,7 +261,8 @@ func (t *Test) makeFaultFreeRunOfFunction() error {
 	}
 	t.kept = append(t.kept, r)
 	// A second process stands by. If steps come through that one, Start has set a global.
-	r.isShared, r.watch.IsUnacknowledged = true, true
+	r.isShared = true
+	r.watch.IsUnacknowledged = true
 	if _, err = r.liveProcess(nil); err == nil {
 		_, err = r.spawn(nil, false)
 	}
@@ -257,11 +272,17 @@ func (t *Test) makeFaultFreeRunOfFunction() error {
 	if err = cmp.Or(r.err(), err); err != nil {
 		return r.explain(cmp.Or(t.staleConnection(r), err))
 	}
-	r.locked(func() { t.first, t.isShared, t.ended = r, r.hasCrossed, time.Now() })
+	r.locked(func() {
+		t.first = r
+		t.isShared = r.hasCrossed
+		t.ended = time.Now()
+	})
 	t.HasRelay = r.current.hasRelay()
 	t.isRelayIdle = r.current.hasRelay() && !r.hasRelayed // it may be one that works only after a fault
 	handlers, relays := t.Operations()
-	t.isUnacknowledged = slices.ContainsFunc(slices.Concat(handlers, relays), func(o op.Operation) bool { return o.Risk == op.Unconfirmed })
+	t.isUnacknowledged = slices.ContainsFunc(slices.Concat(handlers, relays), func(o op.Operation) bool {
+		return o.Risk == op.Unconfirmed
+	})
 	if err := t.learn(t.template); err != nil {
 		return err
 	}

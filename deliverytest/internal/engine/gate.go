@@ -126,7 +126,9 @@ func (r *run) decideHTTP(through *Process, o op.Operation) decision {
 	p := r.actor(through)
 	request, d := r.system.decide(through, o)
 	if request.IsBackground && o.Kind == op.HTTPWrite {
-		r.giveUpLocked(judge.Misuse, fmt.Sprintf("the program also sends %s while it is idle, so no two runs end alike. Add to Ignore: %q", name, state.CallPrefix+name))
+		r.giveUpLocked(judge.Misuse, fmt.Sprintf(
+			"the program also sends %s while it is idle, so no two runs end alike. Add to Ignore: %q",
+			name, state.CallPrefix+name))
 	}
 	// The trace shows a request of the start, since its response may keep the program from starting.
 	if p.work == nil && !request.IsBackground && r.watch.Learner != nil && o.Kind != op.HTTPResponse {
@@ -145,9 +147,12 @@ func (r *run) decideHTTP(through *Process, o op.Operation) decision {
 		switch {
 		case response.Outcome == op.Stored:
 			row := state.RequestRow(o.HTTP.Params, o.HTTP.Body)
-			r.requests = state.AddRequest(r.requests, state.Request{Name: name, Resource: o.HTTP.Resource, Row: row, Volatile: o.HTTP.Volatile})
+			r.requests = state.AddRequest(r.requests, state.Request{
+				Name: name, Resource: o.HTTP.Resource, Row: row, Volatile: o.HTTP.Volatile,
+			})
 		case response.Outcome == op.KeyReused && r.watch.Mode == idle.FaultFree:
-			r.giveUpLocked(judge.Misuse, "two different requests of "+name+" have the same idempotency key, so the second has no effect")
+			r.giveUpLocked(judge.Misuse,
+				"two different requests of "+name+" have the same idempotency key, so the second has no effect")
 		}
 		return decision{verdict: verdict}
 	}

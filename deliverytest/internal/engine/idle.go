@@ -33,7 +33,9 @@ func (p *Process) awaitIdle(quiet func() time.Duration) error {
 	r, brokers := p.run, p.linksTo(isBroker)
 	return p.waitFor(func() (poll string, err error) {
 		r.mu.Lock()
-		event, isBusy, wasAcknowledged := p.Events, p.IsBusy() || r.turn != p, p.Acknowledged == p.Events
+		event := p.Events
+		isBusy := p.IsBusy() || r.turn != p
+		wasAcknowledged := p.Acknowledged == p.Events
 		isStopping := !p.signalled.IsZero()
 		if isStopping && p.Phase != idle.Ended && time.Since(p.signalled) > r.watch.Patience() {
 			r.trace.Event(p.name, "is killed, since it has not stopped", "")
@@ -42,7 +44,8 @@ func (p *Process) awaitIdle(quiet func() time.Duration) error {
 		r.mu.Unlock()
 		if isStopping {
 			return "stop", nil
-		} else if isBusy {
+		}
+		if isBusy {
 			return "finish an operation", nil
 		}
 		isBlocked := p.IsStandby && r.isBlocked(p)
@@ -86,7 +89,8 @@ func (p *Process) shortenWait(brokers ...*link) error {
 func (r *run) shortenWaitOfCall() error {
 	r.mu.Lock()
 	p := r.turn
-	isDue := p != nil && p.Phase == idle.Working && p.work.Delivery == nil && p.work.Counts[op.Acknowledgement] == 0 && !p.work.HasPolled()
+	isDue := p != nil && p.Phase == idle.Working && p.work.Delivery == nil &&
+		p.work.Counts[op.Acknowledgement] == 0 && !p.work.HasPolled()
 	r.mu.Unlock()
 	if !isDue {
 		return nil
@@ -107,7 +111,8 @@ func (p *Process) awaitSettling() bool {
 func (p *Process) actsInTime() bool {
 	for p.sleep(pollInterval) {
 		p.run.mu.Lock()
-		hasActed, isOverdue := p.Events != p.Acknowledged, time.Since(p.Last) > p.run.watch.Patience()
+		hasActed := p.Events != p.Acknowledged
+		isOverdue := time.Since(p.Last) > p.run.watch.Patience()
 		p.run.mu.Unlock()
 		if hasActed || isOverdue {
 			return hasActed

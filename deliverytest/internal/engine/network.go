@@ -41,7 +41,7 @@ type sandboxOwner struct {
 
 // newNetwork returns the network for c, which p closes when it has ended.
 func (p *Process) newNetwork(c Command) (*sandbox.Network, error) {
-	h := &sandboxOwner{p, map[int]int{}}
+	h := &sandboxOwner{Process: p, listening: map[int]int{}}
 	policy := &sandbox.Policy{Settings: slices.Concat(c.Env, c.Args), Own: h.resolveOwn, Usual: p.resolveByPort}
 	for from, to := range c.Routes {
 		route, err := p.route(from, to)
@@ -54,7 +54,8 @@ func (p *Process) newNetwork(c Command) (*sandbox.Network, error) {
 }
 
 func (p *Process) route(from, to string) (route sandbox.Route, err error) {
-	if route.From, err = sandbox.Parse(from); err != nil || to == "" {
+	route.From, err = sandbox.Parse(from)
+	if err != nil || to == "" {
 		return route, err
 	}
 	target, err := sandbox.Parse(to)
@@ -134,7 +135,8 @@ func (p *Process) Addr(port int) string {
 
 // portOf returns the port that stands for one of the program. It reserves one if there is none yet.
 func (p *Process) portOf(port int) (mapped int) {
-	if p.run.locked(func() { mapped = p.portFor[port] }); mapped != 0 {
+	p.run.locked(func() { mapped = p.portFor[port] })
+	if mapped != 0 {
 		return mapped
 	}
 	free := p.FreePort()
@@ -148,11 +150,13 @@ func (h *sandboxOwner) Listen(port int) int {
 	if port == 0 {
 		return h.FreePort()
 	}
-	r, mapped := h.run, h.portOf(port)
+	r := h.run
+	mapped := h.portOf(port)
 	r.traffic.ownPorts.Store(port, true)
 	r.mu.Lock()
 	h.listeners[port] = cmp.Or(h.listeners[port], h)
-	isTaken, earlier := h.listeners[port] != h, h.listening[port]
+	isTaken := h.listeners[port] != h
+	earlier := h.listening[port]
 	r.mu.Unlock()
 	switch {
 	case earlier != 0: // it listens there again

@@ -43,14 +43,20 @@ func (t *Test) execute(scenario *plan.Scenario, share int) *execution {
 		e.tolerance = r.tolerance()
 		return err
 	})
-	if e.Err, e.ended = err, time.Now(); r == nil {
+	e.Err = err
+	e.ended = time.Now()
+	if r == nil {
 		return e
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	e.Trace, e.faults, e.hasRelayed, e.IsSwallowed, e.IsStranded = r.trace, r.faults.Clone(), r.hasRelayed, r.faults.IsSwallowed(), r.watch.IsStranded
+	e.Trace = r.trace
+	e.faults = r.faults.Clone()
+	e.hasRelayed = r.hasRelayed
+	e.IsSwallowed = r.faults.IsSwallowed()
+	e.IsStranded = r.watch.IsStranded
 	switch {
-	case err != nil, !r.faults.IsPending():
+	case err != nil, !r.faults.IsPending(): // the run has its own error, or has reached all faults
 	case r.faults.Last().IsOptional:
 		e.LacksOperation = !r.faults.Last().Operation.IsZero()
 	default:
@@ -68,7 +74,8 @@ func (t *Test) Outcome(scenario *plan.Scenario) (*judge.Outcome, error) {
 	if e.Err == nil && e.faults.HasEndedByTime() {
 		e = t.executeAlone(scenario)
 	}
-	if t.isRelayIdle = t.isRelayIdle && !e.hasRelayed; e.Err != nil {
+	t.isRelayIdle = t.isRelayIdle && !e.hasRelayed
+	if e.Err != nil {
 		return &e.Outcome, nil
 	}
 	differs := func() bool {
@@ -88,11 +95,14 @@ func (t *Test) Outcome(scenario *plan.Scenario) (*judge.Outcome, error) {
 		}
 		differs()
 	}
-	switch first := scenario.Messages[0]; {
+	first := scenario.Messages[0]
+	isSwappedRace := t.Method == plan.Messages && scenario.Script == plan.Race && first > 0 && first == scenario.Swap
+	switch {
 	case len(e.Differences) == 0 && scenario.KeepsOrder():
 		e.Differences = t.reordered(scenario, e)
-	case len(e.Differences) > 0 && t.Method == plan.Messages && scenario.Script == plan.Race && first > 0 && first == scenario.Swap && t.isReply(first):
-		e.Differences, e.Tolerated = nil, []string{"a race in which " + t.Method.NameOf(first) + " comes first, since it is a reply to what its predecessor sends"}
+	case len(e.Differences) > 0 && isSwappedRace && t.isReply(first):
+		e.Differences = nil
+		e.Tolerated = []string{"a race in which " + t.Method.NameOf(first) + " comes first, since it is a reply to what its predecessor sends"}
 	}
 	return &e.Outcome, nil
 }
@@ -102,7 +112,8 @@ func (t *Test) isReply(i int) bool {
 	changes := func(from, to state.Snapshot, is func(source string) bool) bool {
 		return slices.ContainsFunc(t.first.diff(from, to), func(d state.Difference) bool { return is(d.Source) })
 	}
-	return changes(t.snapshots[i-1], t.snapshots[i], func(source string) bool { return !state.IsTable(source) || state.IsOutbox(source) }) &&
+	isSent := func(source string) bool { return !state.IsTable(source) || state.IsOutbox(source) }
+	return changes(t.snapshots[i-1], t.snapshots[i], isSent) &&
 		!slices.ContainsFunc(t.finalStateOf(i-1, i), func(alone state.Snapshot) bool {
 			return changes(t.snapshots[i-1], alone, func(source string) bool { return !state.IsInbox(source) })
 		})
@@ -161,7 +172,9 @@ func (t *Test) reordered(scenario *plan.Scenario, e *execution) []state.Differen
 	for _, d := range found {
 		t.isOrdered[d.Source] = true
 		for i, got := range again {
-			if slices.ContainsFunc(compare(got), func(other state.Difference) bool { return other.Source == d.Source }) != (i < repeats) {
+			isSameTopic := func(other state.Difference) bool { return other.Source == d.Source }
+			isReordered := slices.ContainsFunc(compare(got), isSameTopic)
+			if hasFault := i < repeats; isReordered != hasFault {
 				t.placeholders.Unorder(d.Source)
 				e.Tolerated = append(e.Tolerated, d.Name+", which differs without a fault too")
 				break

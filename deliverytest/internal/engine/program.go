@@ -26,7 +26,9 @@ type program struct {
 // becomeProgram makes a program with the given habits the subject of r.
 func (r *run) becomeProgram(profile *idle.Profile) {
 	r.setSystem(&program{run: r}, 20*time.Second, 6) // the test must wait out its backoff
-	r.watch.Profile, r.relay.IsConcurrent, r.relay.ReadsOutbox = profile, true, profile.ReadsOutbox()
+	r.watch.Profile = profile
+	r.relay.IsConcurrent = true
+	r.relay.ReadsOutbox = profile.ReadsOutbox()
 	r.relay.Operations = append(r.relay.Operations, profile.BackgroundQueries()...)
 }
 
@@ -69,7 +71,8 @@ func (prog *program) holdStart(p *Process, o op.Operation) []action {
 func (prog *program) holdBackground(p *Process, o op.Operation) (actions []action) {
 	if prog.watch.IsRelay(o.Shape) {
 		// The wait has a limit, because a handler may need the relay's connection.
-		actions = append(actions, pollWhile{condition: func() bool { return prog.watch.HoldsRelay }, limit: prog.watch.Patience()})
+		isHeldBack := func() bool { return prog.watch.HoldsRelay }
+		actions = append(actions, pollWhile{condition: isHeldBack, limit: prog.watch.Patience()})
 	}
 	// The relay of a race's second process must not take the rows with which the first is to be paused.
 	awaitsRace := func() bool { return p.IsStandby && p.Phase != idle.Working && !p.hasEnded() }
@@ -80,7 +83,8 @@ func (prog *program) holdBackground(p *Process, o op.Operation) (actions []actio
 func (prog *program) workFor(p *Process, o op.Operation) *work {
 	const maxOperations = 5000 // ends a loop that has no pause
 	if p.work != nil && len(p.work.Operations) >= maxOperations {
-		prog.giveUpLocked(judge.TimedOut, fmt.Sprintf("the program keeps repeating its operations, and has made %d of them", maxOperations))
+		prog.giveUpLocked(judge.TimedOut,
+			fmt.Sprintf("the program keeps repeating its operations, and has made %d of them", maxOperations))
 		return nil
 	}
 	if prog.onlyRelays && o.Kind == op.Publish && p.work != nil && p.work.HasPolled() { // as the fallback of a direct publish does
@@ -117,7 +121,8 @@ func (prog *program) hang(p *Process, o op.Operation, length fault.Hang) (action
 	// The time for which the test holds the operation must not count against the program.
 	actions = append(actions, update(func() { watch.Progress = time.Now().Add(duration + patience) }))
 	// If the program is known to acknowledge early, the operation waits for that, however slow the machine is.
-	if watch.IsUnacknowledged && slices.Contains(prog.faultFree.Works[p.work.Message].Acks, op.Acknowledgement.First()) {
+	if watch.IsUnacknowledged &&
+		slices.Contains(prog.faultFree.Works[p.work.Message].Acks, op.Acknowledgement.First()) {
 		lacksAck := func() bool { return p.work.Counts[op.Acknowledgement] == 0 }
 		actions = append(actions, pollWhile{condition: lacksAck, limit: patience})
 	}
@@ -158,7 +163,8 @@ func (prog *program) deliverAndWait(p *Process, w *work) error {
 
 // closedPort names what a program must do to serve on the given ports, or returns "".
 func (p *Process) closedPort(ports ...int) string {
-	if i := slices.IndexFunc(ports, func(port int) bool { return !p.run.machine.isOpen(p.portOf(port)) }); i >= 0 {
+	isClosed := func(port int) bool { return !p.run.machine.isOpen(p.portOf(port)) }
+	if i := slices.IndexFunc(ports, isClosed); i >= 0 {
 		return fmt.Sprintf("accept connections on the port %d", ports[i])
 	}
 	return ""
@@ -261,8 +267,10 @@ func (prog *program) settle(_ int, want []state.Snapshot) error {
 		}
 		p := prog.current
 		prog.mu.Lock()
-		w, operations := p.work, len(p.work.Operations)
-		prog.watch.IsStranded = prog.faults.Last().IsInRelay && slices.ContainsFunc(differences, func(d state.Difference) bool { return prog.watch.IsPolled(d.Source) })
+		w := p.work
+		operations := len(p.work.Operations)
+		prog.watch.IsStranded = prog.faults.Last().IsInRelay &&
+			slices.ContainsFunc(differences, func(d state.Difference) bool { return prog.watch.IsPolled(d.Source) })
 		prog.onlyRelays = true
 		prog.mu.Unlock()
 		switch {
@@ -280,7 +288,8 @@ func (prog *program) settle(_ int, want []state.Snapshot) error {
 			return err
 		}
 		prog.locked(func() { hasShifted = len(w.Operations) == operations })
-		if w.extraRounds++; w.extraRounds == maxRounds {
+		w.extraRounds++
+		if w.extraRounds == maxRounds {
 			return prog.giveUp(judge.TimedOut, "the program keeps working, and does not reach the right final state")
 		}
 	}
@@ -310,7 +319,8 @@ func (prog *program) relayWork(message int) (*work, error) { return handling(mes
 // checkTime counts the time without progress, and says what the program has failed to do.
 func (prog *program) checkTime(c *call, multiple time.Duration) error {
 	prog.mu.Lock()
-	limit, p := multiple*prog.watch.Timeout+prog.watch.Slack(), prog.processes[len(prog.processes)-1]
+	limit := multiple*prog.watch.Timeout + prog.watch.Slack()
+	p := prog.processes[len(prog.processes)-1]
 	if !p.hasOperated && prog.watch.Learner == nil { // it is known to start, and many start at once
 		limit += 2 * prog.watch.Timeout
 	}
@@ -324,8 +334,12 @@ func (prog *program) checkTime(c *call, multiple time.Duration) error {
 	if p.Phase != idle.Starting && prog.turn != nil {
 		p = prog.turn
 	}
-	what, w, isFirst, last := p.missing, p.work, prog.watch.Learner != nil, ""
-	isStarting, isLooping := (p.Phase == idle.Starting || w == nil) && !prog.faults.HasStalled(), w != nil && w.Counts.Max() > prog.faults.Failures()+2
+	what := p.missing
+	w := p.work
+	isFirst := prog.watch.Learner != nil
+	last := ""
+	isStarting := (p.Phase == idle.Starting || w == nil) && !prog.faults.HasStalled()
+	isLooping := w != nil && w.Counts.Max() > prog.faults.Failures()+2
 	if w != nil && len(w.Operations) > 0 {
 		last = ". The last that has happened is: " + prog.trace.LastLine()
 	}
@@ -333,7 +347,8 @@ func (prog *program) checkTime(c *call, multiple time.Duration) error {
 	prog.mu.Unlock()
 
 	limit = limit.Round(time.Second)
-	text, hint := fmt.Sprintf("the program does not %s within %v", what, limit), prog.whyStuck("")
+	text := fmt.Sprintf("the program does not %s within %v", what, limit)
+	hint := prog.whyStuck("")
 	if isFirst {
 		hint += p.unusedAddressHint()
 	}
@@ -345,7 +360,8 @@ func (prog *program) checkTime(c *call, multiple time.Duration) error {
 	case isLooping:
 		return prog.giveUp(judge.TimedOut, text+", but keeps repeating its operations")
 	case lacksAck && !prog.isBlocked(p):
-		if text += ", nor try it again"; w.Delivery.Log != "" {
+		text += ", nor try it again"
+		if w.Delivery.Log != "" {
 			text += ". The commit of a later message would cover it"
 		}
 		return prog.giveUp(judge.Unacknowledged, text+". If it waits longer on purpose, raise Timeout")

@@ -29,7 +29,8 @@ func (t *Test) exploreProgram() ([]*plan.Scenario, []string, error) {
 	const maxAttempts = 4
 	for attempt := 1; ; attempt++ {
 		scenarios, notes, err := t.planScenarios(t.makeFaultFreeRunsOfProgram)
-		if t.workers.Wait(); err == nil && t.IsPartial && t.fixedPort == 0 { // the time of the other runs is missing
+		t.workers.Wait()
+		if err == nil && t.IsPartial && t.fixedPort == 0 { // the time of the other runs is missing
 			t.first.goesOnWithin(t.first.watch.Timeout / 8)
 		}
 		late := t.outdated.Load()
@@ -51,7 +52,9 @@ func (t *Test) exploreProgram() ([]*plan.Scenario, []string, error) {
 }
 
 // learnProfile makes r a run that learns.
-func (r *run) learnProfile() { r.watch.Learn(time.Now(), func() { r.outdated.CompareAndSwap(nil, r) }) }
+func (r *run) learnProfile() {
+	r.watch.Learn(time.Now(), func() { r.outdated.CompareAndSwap(nil, r) })
+}
 
 // makeFaultFreeRunsOfProgram sets t.reference and t.habits. The two runs that it needs go at once, if they can.
 func (t *Test) makeFaultFreeRunsOfProgram() (err error) {
@@ -65,7 +68,8 @@ func (t *Test) makeFaultFreeRunsOfProgram() (err error) {
 			both.Wait()
 			return err
 		}
-		t.kept, runs[i] = append(t.kept, r), r
+		t.kept = append(t.kept, r)
+		runs[i] = r
 		r.learnProfile()
 		both.Add(1)
 		go func() {
@@ -87,17 +91,24 @@ func (t *Test) makeFaultFreeRunsOfProgram() (err error) {
 	if errs[0] != nil {
 		return first.explain(errs[0])
 	}
-	t.faultFreeRun, t.first, t.ended = ffs[0], first, time.Now()
+	t.faultFreeRun = ffs[0]
+	t.first = first
+	t.ended = time.Now()
 	if err := t.compareRuns(second, ffs[1], errs[1], true); err != nil {
 		return err
 	}
 	if t.outdated.Load() == nil {
 		second.stopAll()
 	}
-	first.locked(func() { t.profile, t.isUnacknowledged = first.watch.Clone(), t.AcksEarly })
+	first.locked(func() {
+		t.profile = first.watch.Clone()
+		t.isUnacknowledged = t.AcksEarly
+	})
 	second.locked(func() { t.profile.AckDelay = max(t.profile.AckDelay, second.watch.AckDelay) })
 	t.HasStart = t.profile.HasStart() && len(first.current.ports) > 0
-	t.HasBroker, t.HasRelay, t.LacksSignals = len(first.current.linksTo(isBroker)) > 0, t.profile.HasPoll(), !command.CanSignal
+	t.HasBroker = len(first.current.linksTo(isBroker)) > 0
+	t.HasRelay = t.profile.HasPoll()
+	t.LacksSignals = !command.CanSignal
 	t.share, err = shareFor(first.current)
 	return cmp.Or(err, t.checkFaultFreeRun(nil))
 }
@@ -124,7 +135,8 @@ func (prog *program) deliverOnce() (ff faultFreeRun, err error) {
 		prog.locked(func() { l.IsIdle = false })
 	}
 	now, err := prog.snapshot()
-	ff.IsProgram, ff.snapshots = true, []state.Snapshot{now}
+	ff.IsProgram = true
+	ff.snapshots = []state.Snapshot{now}
 	for i := 0; i < len(prog.Messages) && err == nil; i++ {
 		w := handling(i)
 		if now, err = prog.handleOnce(w, now); err == nil {
@@ -135,7 +147,8 @@ func (prog *program) deliverOnce() (ff faultFreeRun, err error) {
 	prog.locked(func() { ff.output = maps.Clone(prog.trace.Printed) })
 	for _, l := range prog.current.linksTo(isBroker) {
 		if s, ok := l.Client.(op.Subscriber); ok && len(s.UnusedSubscriptions()) > 0 {
-			ff.unusedSubscriptions = "the test sends nothing to these, which the program also reads: " + strings.Join(s.UnusedSubscriptions(), ", ")
+			ff.unusedSubscriptions = "the test sends nothing to these, which the program also reads: " +
+				strings.Join(s.UnusedSubscriptions(), ", ")
 		}
 	}
 	return ff, err
@@ -143,16 +156,19 @@ func (prog *program) deliverOnce() (ff faultFreeRun, err error) {
 
 // handleOnce gives the program the message of w, and returns the result. before is that so far.
 func (prog *program) handleOnce(w *work, before state.Snapshot) (state.Snapshot, error) {
-	p, name, isLearning := prog.current, prog.Method.NameOf(w.Message), prog.watch.Learner != nil
+	p := prog.current
+	name := prog.Method.NameOf(w.Message)
+	isLearning := prog.watch.Learner != nil
 	for {
 		handlerErr, err := prog.perform(w)
 		now, err := prog.snapshotUnless(err)
 		if err != nil {
 			return nil, err
 		}
-		switch deadLetters, err := prog.countDeadLetters(); {
-		case err != nil:
-			return nil, err
+		deadLetters, countErr := prog.countDeadLetters()
+		switch {
+		case countErr != nil:
+			return nil, countErr
 		case handlerErr != nil:
 			return nil, fmt.Errorf("%s fails: %w%s", name, handlerErr, p.unusedAddressHint())
 		case now.Count(prog.DeadLetters) > 0:

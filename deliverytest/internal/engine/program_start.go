@@ -48,8 +48,10 @@ func (p *Process) Run(c Command) error {
 	cmd, network, err := p.prepareCommand(c)
 	isLater, connections := false, 0
 	r.locked(func() {
-		isLater, connections = len(p.commands) > 0 && r.watch.Learner != nil, p.connections()
-		prog.isPreparing, r.watch.Progress = false, time.Now()
+		isLater = len(p.commands) > 0 && r.watch.Learner != nil
+		connections = p.connections()
+		prog.isPreparing = false
+		r.watch.Progress = time.Now()
 		if err == nil {
 			err = p.startCommand(cmd, network, c.Port)
 		}
@@ -83,7 +85,10 @@ func (p *Process) FreePort() int {
 		p.run.giveUp(judge.Misuse, err.Error())
 		return 0
 	}
-	p.run.locked(func() { p.reserved, p.portFor[port.port] = append(p.reserved, port), port.port })
+	p.run.locked(func() {
+		p.reserved = append(p.reserved, port)
+		p.portFor[port.port] = port.port
+	})
 	return port.port
 }
 
@@ -97,7 +102,8 @@ func (p *Process) prepareCommand(c Command) (*exec.Cmd, *sandbox.Network, error)
 		return nil, nil, err
 	}
 	cmd := exec.Command(binary.Path, c.Args...)
-	cmd.Dir, cmd.Env = cmp.Or(c.Dir, binary.Root), append([]string{}, c.Env...) // nil would inherit
+	cmd.Dir = cmp.Or(c.Dir, binary.Root)
+	cmd.Env = append([]string{}, c.Env...) // nil would inherit
 	if !binary.IsSandboxed {
 		return cmd, nil, nil
 	}
@@ -119,8 +125,9 @@ func (p *Process) build(c Command) (binary command.Binary, err error) {
 	if err != nil {
 		return binary, err
 	}
-	switch binary, err = p.run.machine.build(command.Source{Path: path, Flags: c.BuildFlags, MayBeOpen: c.Open}); {
-	case err != nil:
+	binary, err = p.run.machine.build(command.Source{Path: path, Flags: c.BuildFlags, MayBeOpen: c.Open})
+	switch {
+	case err != nil: // the error is returned as it is
 	case !binary.IsSandboxed && len(c.Routes)+len(c.BuildFlags) > 0:
 		err = errors.New("a binary can have no Routes and no BuildFlags. Pass the directory of its main package")
 	default:
@@ -150,7 +157,11 @@ func (p *Process) reserveFixed(number int, binary command.Binary) error {
 			return fmt.Errorf("tests take turns at the Port by holding its UDP twin: %w", err)
 		}
 	}
-	r.locked(func() { p.reserved, p.portFor[number], r.fixedPort = append(p.reserved, port), number, number })
+	r.locked(func() {
+		p.reserved = append(p.reserved, port)
+		p.portFor[number] = number
+		r.fixedPort = number
+	})
 	if r.machine.isOpen(number) {
 		return fmt.Errorf("something else listens on the port %d, and would get the requests of the test", number)
 	}
@@ -168,14 +179,16 @@ func (p *Process) startCommand(cmd *exec.Cmd, network *sandbox.Network, port int
 		}
 	}
 	r := p.run
-	c, err := r.machine.start(cmd, func(line string) { r.locked(func() { r.trace.Prints(p.name, r.hide(line)) }) }, p.exited)
+	traceOutput := func(line string) { r.locked(func() { r.trace.Prints(p.name, r.hide(line)) }) }
+	c, err := r.machine.start(cmd, traceOutput, p.exited)
 	if err != nil {
 		return err
 	}
 	if network != nil {
 		p.networks = append(p.networks, network)
 	}
-	if p.commands = append(p.commands, c); port != 0 {
+	p.commands = append(p.commands, c)
+	if port != 0 {
 		p.ports = append(p.ports, port)
 	}
 	return nil
@@ -204,7 +217,8 @@ func (p *Process) exited(status string) {
 func (p *Process) missingForStart(port int) string {
 	r := p.run
 	r.mu.Lock()
-	learner, isHeld := r.watch.Learner, p.isHeld
+	learner := r.watch.Learner
+	isHeld := p.isHeld
 	r.mu.Unlock()
 	switch {
 	case isHeld, p.IsStandby && r.isBlocked(p): // it can get no further until it has its turn
@@ -240,7 +254,8 @@ func (p *Process) unusedAddressHint() string {
 	if stores == nil && others == nil {
 		return ""
 	}
-	return ".\nIt has not connected to the address that the test has for " + strings.Join(append(stores, others...), " and ") + ". " + envAdvice
+	return ".\nIt has not connected to the address that the test has for " +
+		strings.Join(append(stores, others...), " and ") + ". " + envAdvice
 }
 
 const envAdvice = "Check the names in Env, and whether a file such as .env overrides them"

@@ -34,24 +34,25 @@ func (r *run) interleave(a, b *Process, first, second *work, mayMiss bool) (hand
 	for delay := time.Duration(0); r.err() == nil; time.Sleep(delay) {
 		r.mu.Lock()
 		p, rival := r.turn, r.rivalOf(r.turn)
-		works, rivalWorks := p.Phase == idle.Working, rival.Phase == idle.Working
+		works := p.Phase == idle.Working
+		rivalWorks := rival.Phase == idle.Working
 		isSilent := p.IsStandby && second.hasArrived && time.Since(p.Last) > r.watch.Timeout/2+r.watch.Slack()
 		r.mu.Unlock()
 		delay = min(delay+200*time.Microsecond, 10*time.Millisecond)
 		switch {
-		case p == b && calls[1] == nil:
+		case p == b && calls[1] == nil: // the second process has its first turn
 			calls[1] = r.begin(b, second)
-		case !works && calls[1] == nil && !mayMiss:
+		case !works && calls[1] == nil && !mayMiss: // the first process has finished without being paused
 			return handlerErrs, r.giveUp(judge.Unreached, r.faults.Missed())
-		case !works && calls[1] == nil:
+		case !works && calls[1] == nil: // the pause was optional, so the second process just follows
 			r.locked(func() {
 				r.faults.Skip()
 				r.turn = b
 			})
-		case !works && !rivalWorks:
+		case !works && !rivalWorks: // both processes have finished
 			return r.endRace(calls)
-		case r.checkTime(calls[0], 2) != nil:
-		case !works:
+		case r.checkTime(calls[0], 2) != nil: // the race has timed out, which ends the loop
+		case !works: // only the rival has work left
 			r.handOver(p, "")
 		case rivalWorks && r.isBlocked(p):
 			r.handOver(p, "waits for a lock")

@@ -111,15 +111,30 @@ type system interface {
 
 // newRun returns a run on a copy of a template, or on empty servers if that is nil.
 func (t *Test) newRun(from *template) (*run, error) {
-	r := &run{Spec: t.Spec, machine: t.machine, pool: t.pool, traffic: &t.traffic, secrets: &t.secrets, placeholders: t.placeholders, outdated: t.outdated, isShared: t.isShared, over: make(chan struct{})}
-	r.open, r.states, r.deduplicated = map[serverKey]op.Server{}, map[string]*sharedState{}, map[[2]string]bool{}
-	r.changed.L, r.watch = &r.mu, idle.Watch{Profile: new(idle.Profile), Faults: &r.faults}
+	r := &run{
+		Spec:         t.Spec,
+		machine:      t.machine,
+		pool:         t.pool,
+		traffic:      &t.traffic,
+		secrets:      &t.secrets,
+		placeholders: t.placeholders,
+		outdated:     t.outdated,
+		isShared:     t.isShared,
+		over:         make(chan struct{}),
+	}
+	r.open = map[serverKey]op.Server{}
+	r.states = map[string]*sharedState{}
+	r.deduplicated = map[[2]string]bool{}
+	r.changed.L = &r.mu
+	r.watch = idle.Watch{Profile: new(idle.Profile), Faults: &r.faults}
 	r.clock = state.Clock{Epoch: t.pool.epoch, Began: time.Now()}
 	r.setSystem(function{r}, 30*time.Second, 12)
 	if from == nil {
 		return r, nil
 	}
-	r.seed, r.faultFree, r.watch.IsUnacknowledged = from.rows, t.faultFreeRun, t.isUnacknowledged
+	r.seed = from.rows
+	r.faultFree = t.faultFreeRun
+	r.watch.IsUnacknowledged = t.isUnacknowledged
 	_, r.relay.Operations = r.faultFree.Operations()
 	if t.profile != nil {
 		r.trace.Usual = r.faultFree.output
@@ -138,7 +153,9 @@ func (t *Test) newRun(from *template) (*run, error) {
 
 // become sets the subject, and the limits that the test has left to its defaults.
 func (r *run) setSystem(s system, timeout time.Duration, attempts int) {
-	r.system, r.watch.Timeout, r.faults.Attempts = s, cmp.Or(r.Timeout, timeout), cmp.Or(r.Attempts, attempts)
+	r.system = s
+	r.watch.Timeout = cmp.Or(r.Timeout, timeout)
+	r.faults.Attempts = cmp.Or(r.Attempts, attempts)
 }
 
 func (r *run) locked(f func()) {
@@ -167,7 +184,8 @@ func (r *run) giveUpLocked(kind judge.ProblemKind, text string) error {
 			kind = judge.Stalled
 		}
 		if refused := r.refusedPortText(); refused != "" {
-			kind, text = judge.Misuse, text+".\nBefore that, "+refused
+			kind = judge.Misuse
+			text = text + ".\nBefore that, " + refused
 		}
 		r.problem = &judge.Problem{Kind: kind, Text: text}
 		close(r.over)
@@ -203,7 +221,8 @@ func (r *run) newProcess() (*Process, error) {
 		return nil, r.problem
 	}
 	p := &Process{Tracker: r.watch.NewTracker(), run: r, sessions: map[op.Session]int{}, letOthersStart: func() {}}
-	p.portFor, p.listeners = map[int]int{}, map[int]*sandboxOwner{}
+	p.portFor = map[int]int{}
+	p.listeners = map[int]*sandboxOwner{}
 	p.ctx, p.cancel = context.WithCancel(context.Background())
 	r.processes = append(r.processes, p)
 	return p, nil
@@ -216,7 +235,8 @@ func (r *run) spawn(resumed *work, isStandby bool) (*Process, error) {
 		return nil, err
 	}
 	r.locked(func() {
-		p.name, p.IsStandby = string(rune('A'+r.spawned%26)), isStandby
+		p.name = string(rune('A' + r.spawned%26))
+		p.IsStandby = isStandby
 		r.spawned++
 		if resumed != nil {
 			p.work, p.Work = resumed, resumed.Work
@@ -271,14 +291,18 @@ func (r *run) stop(p *Process) error {
 		n.Close()
 	}
 	r.mu.Lock()
-	cleanups, reserved, links, limit := p.cleanups, p.reserved, p.links, r.watch.Timeout
+	cleanups := p.cleanups
+	reserved := p.reserved
+	links := p.links
+	limit := r.watch.Timeout
 	p.cleanups, p.reserved = nil, nil
 	r.mu.Unlock()
 	for _, port := range reserved {
 		port.release()
 	}
 	for _, l := range links {
-		if l.Wait(); isBroker(l) {
+		l.Wait()
+		if isBroker(l) {
 			l.consumer.Leave()
 		}
 	}
@@ -301,7 +325,8 @@ func (r *run) stop(p *Process) error {
 // stopAll ends the run, but keeps its servers and its ports.
 func (r *run) stopAll() {
 	r.mu.Lock()
-	processes, limit := slices.Clone(r.processes), r.watch.Timeout
+	processes := slices.Clone(r.processes)
+	limit := r.watch.Timeout
 	for _, p := range processes {
 		p.end()
 	}

@@ -15,7 +15,11 @@ import (
 // The runs of all tests in a test binary share a capacity, which limits their connections. Those of
 // a function mostly wait for the server, which may have more cores or a slow disk. Those of a
 // program mostly wait for its timers, so that many more can go at once.
-const capacity, functionRuns, programRuns = 96, 6, 32
+const (
+	capacity     = 96
+	functionRuns = 6
+	programRuns  = 32
+)
 
 // A pool holds what the runs of all tests in one test binary share.
 type pool struct {
@@ -34,7 +38,12 @@ type pool struct {
 var sharedPool = newPool()
 
 func newPool() *pool {
-	return &pool{slots: make(chan struct{}, capacity), taking: newChanMutex(), starting: newChanMutex(), epoch: time.Now()}
+	return &pool{
+		slots:    make(chan struct{}, capacity),
+		taking:   newChanMutex(),
+		starting: newChanMutex(),
+		epoch:    time.Now(),
+	}
 }
 
 // A chanMutex is a mutex that may be held while its holder sleeps. The fake clock of the engine's

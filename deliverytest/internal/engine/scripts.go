@@ -33,8 +33,14 @@ var scripts = [...]func(r *run, messages []int) ([]state.Snapshot, error){
 
 // replay delivers the messages from one index up to another, and leaves their steps out of the story.
 func (r *run) replay(from, to int) error {
-	r.locked(func() { r.watch.Mode, r.trace.IsBrief = idle.Replay, true })
-	defer r.locked(func() { r.watch.Mode, r.trace.IsBrief = idle.WithFault, false })
+	r.locked(func() {
+		r.watch.Mode = idle.Replay
+		r.trace.IsBrief = true
+	})
+	defer r.locked(func() {
+		r.watch.Mode = idle.WithFault
+		r.trace.IsBrief = false
+	})
 	for i := from; i < to; i++ {
 		if err := r.deliver(r.system.awaited(r.faultFree.after(i)), i); err != nil {
 			return err
@@ -57,7 +63,8 @@ func (r *run) deliver(want []state.Snapshot, queue ...int) error {
 				return err
 			}
 			if handlerErr != nil {
-				again, lastHandlerErr = append(again, i), handlerErr
+				again = append(again, i)
+				lastHandlerErr = handlerErr
 				continue
 			}
 			failedRounds = 0
@@ -67,17 +74,21 @@ func (r *run) deliver(want []state.Snapshot, queue ...int) error {
 			case isDeadLetter && wasDeadLetter[i]:
 				return r.giveUp(judge.Undeliverable, r.Method.NameOf(i)+" ends as a dead letter each time, although no server fails")
 			case isDeadLetter:
-				again, wasDeadLetter[i] = append(again, i), true
+				again = append(again, i)
+				wasDeadLetter[i] = true
 			}
 		}
-		if queue = again; lastHandlerErr == nil {
+		queue = again
+		if lastHandlerErr == nil {
 			continue
 		}
 		var err error
-		switch failedRounds++; {
+		failedRounds++
+		switch {
 		case failedRounds == maxDeliveries:
 			return r.giveUp(judge.Unacknowledged, fmt.Sprintf("%s is never acknowledged: %v\n"+
-				"If the service's consume loop acknowledges after this error, the test's Handler must return nil for it", r.Method.NameOf(queue[0]), lastHandlerErr))
+				"If the service's consume loop acknowledges after this error, the test's Handler must return nil for it",
+				r.Method.NameOf(queue[0]), lastHandlerErr))
 		case failedRounds == maxDeliveries-1: // it may wait for the lease of an earlier delivery to end
 			err = r.shiftTimes(aDay)
 		case failedRounds > 1:
@@ -140,7 +151,8 @@ func (r *run) raceHandlers(messages []int) ([]state.Snapshot, error) {
 // redeliver also checks that the later messages still work. They follow only if the result is right, since they may overwrite a loss.
 func (r *run) redeliver(messages []int) ([]state.Snapshot, error) {
 	i, last := messages[0], len(r.Messages)-1
-	want, err := r.faultFree.after(i), r.replay(0, i)
+	want := r.faultFree.after(i)
+	err := r.replay(0, i)
 	if err == nil {
 		err = r.deliver(want, i)
 	}
@@ -201,7 +213,8 @@ func (r *run) raceRelays(messages []int) ([]state.Snapshot, error) {
 
 func (r *run) reorder(messages []int) ([]state.Snapshot, error) {
 	newest := slices.Max(messages)
-	want, err := r.faultFree.after(newest), r.deliver(nil, messages...)
+	want := r.faultFree.after(newest)
+	err := r.deliver(nil, messages...)
 	if err == nil && r.system.awaited(want) != nil { // it may have stored a message to try it later
 		err = r.system.settle(newest, want)
 	}

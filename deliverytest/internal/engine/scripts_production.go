@@ -26,7 +26,11 @@ func (r *run) buildBacklog(messages []int, isMalformed bool) (*work, error) {
 		return nil, err
 	}
 	w := handling(0)
-	r.locked(func() { p.work, p.Work, w.isCollecting = w, w.Work, true })
+	r.locked(func() {
+		p.work = w
+		p.Work = w.Work
+		w.isCollecting = true
+	})
 	err = r.prepare("the handler", func() error {
 		for _, i := range messages {
 			if err := p.handle(p.ctx, i); err != nil {
@@ -58,7 +62,11 @@ func (r *run) buildBacklog(messages []int, isMalformed bool) (*work, error) {
 		}
 		r.locked(func() { r.trace.Event(judge.Nobody, "this waits in the broker: "+state.Short(d.Body), "") })
 	}
-	r.locked(func() { w.isGiven, w.hasArrived, w.Delivery = true, true, &w.collected[0] })
+	r.locked(func() {
+		w.isGiven = true
+		w.hasArrived = true
+		w.Delivery = &w.collected[0]
+	})
 	return w, nil
 }
 
@@ -101,7 +109,8 @@ func (r *run) malformedMessage(messages []int) ([]state.Snapshot, error) {
 	if _, err = r.system.perform(w); err == nil {
 		err = r.system.settle(0, want)
 	}
-	if r.isVerdictKnown = nil; errors.Is(err, errVerdictKnown) {
+	r.isVerdictKnown = nil
+	if errors.Is(err, errVerdictKnown) {
 		return want, nil
 	}
 	return want, err
@@ -109,11 +118,15 @@ func (r *run) malformedMessage(messages []int) ([]state.Snapshot, error) {
 
 // relayBacklog holds back the relay until the handler is done with the messages.
 func (r *run) relayBacklog(messages []int) ([]state.Snapshot, error) {
-	r.locked(func() { r.watch.HoldsRelay, r.trace.IsBrief = true, true })
+	r.locked(func() {
+		r.watch.HoldsRelay = true
+		r.trace.IsBrief = true
+	})
 	var w *work
 	var want []state.Snapshot
 	for _, i := range messages {
-		w, want = handling(i), r.faultFree.after(i)
+		w = handling(i)
+		want = r.faultFree.after(i)
 		handlerErr, err := r.system.perform(w)
 		if err != nil {
 			return nil, err
@@ -122,7 +135,10 @@ func (r *run) relayBacklog(messages []int) ([]state.Snapshot, error) {
 			break
 		}
 	}
-	r.locked(func() { r.watch.HoldsRelay, r.trace.IsBrief = false, false })
+	r.locked(func() {
+		r.watch.HoldsRelay = false
+		r.trace.IsBrief = false
+	})
 	if r.faultFree.IsProgram {
 		if _, err := r.system.perform(w); err != nil {
 			return nil, err
@@ -213,11 +229,13 @@ func (r *run) reconnect(messages []int) ([]state.Snapshot, error) {
 			lost, err = c.Restart(l.testConns)
 		}
 		if l.Interrupt(l.testConns) > 0 {
-			interrupted, overdue = append(interrupted, l), time.Now().Add(3*r.watch.Timeout)
+			interrupted = append(interrupted, l)
+			overdue = time.Now().Add(3 * r.watch.Timeout)
 		}
 		return l.backend.Name + " restarts" + lost, err
 	})
-	switch r.isVerdictKnown = nil; {
+	r.isVerdictKnown = nil
+	switch {
 	case errors.Is(err, errVerdictKnown):
 		want = r.faultFree.after(messages[0])
 	case err != nil, !r.differs(want):
@@ -271,13 +289,16 @@ func (r *run) afterChange(i int, change func(*link) (string, error)) ([]state.Sn
 		case err != nil:
 			return nil, err
 		case handlerErr != nil && r.Method == plan.Requests && len(r.differences(none, got)) > 0:
+			// The request has failed, but has had effects. It must then have all of them or none.
 			want = slices.Concat(want, none)
-			fallthrough
+			_, err = r.conclude(i, want)
+			return want, err
 		case handlerErr == nil:
 			_, err = r.conclude(i, want)
 			return want, err
 		case time.Now().After(deadline):
-			return nil, r.giveUp(judge.Stalled, fmt.Sprintf("the program still refuses %s after %v: %v", r.Method.NameOf(i), 2*r.watch.Timeout, handlerErr))
+			return nil, r.giveUp(judge.Stalled, fmt.Sprintf("the program still refuses %s after %v: %v",
+				r.Method.NameOf(i), 2*r.watch.Timeout, handlerErr))
 		}
 	}
 }

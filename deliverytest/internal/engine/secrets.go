@@ -27,7 +27,13 @@ func (s *secrets) add(text string) {
 		return
 	}
 	inJSON, _ := json.Marshal(text)
-	forms := []string{url.UserPassword("", text).String()[1:], url.QueryEscape(text), url.PathEscape(text), string(inJSON[1 : len(inJSON)-1]), text}
+	forms := []string{
+		url.UserPassword("", text).String()[1:],
+		url.QueryEscape(text),
+		url.PathEscape(text),
+		string(inJSON[1 : len(inJSON)-1]),
+		text,
+	}
 	s.forms = append(s.forms, slices.Compact(forms)...)
 	slices.SortStableFunc(s.forms, func(a, b string) int { return len(b) - len(a) })
 }

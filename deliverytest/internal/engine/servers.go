@@ -74,14 +74,19 @@ func (p *Process) link(backend *op.Backend) (_ *link, err error) {
 	if p.is(idle.Ended) {
 		return nil, errEnded
 	}
-	l, key := &link{backend: backend, server: r.open[serverKey{backend: backend}]}, serverKey{backend, p.IsStandby}
+	l := &link{backend: backend, server: r.open[serverKey{backend: backend}]}
+	key := serverKey{backend, p.IsStandby}
 	if !isStore(l) {
 		l.server = r.open[key]
 	}
 	if l.server == nil {
 		r.locked(func() { r.isOpening = true })
 		l.server, err = backend.Open()
-		if r.locked(func() { r.isOpening, r.opened = false, time.Now() }); err != nil {
+		r.locked(func() {
+			r.isOpening = false
+			r.opened = time.Now()
+		})
+		if err != nil {
 			return nil, err
 		}
 		key.isStandby = p.IsStandby && !isStore(l)
@@ -98,7 +103,8 @@ func (p *Process) link(backend *op.Backend) (_ *link, err error) {
 	l.consumer, _ = l.Client.(op.Consumer)
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if p.links = append(p.links, l); p.Phase == idle.Ended {
+	p.links = append(p.links, l)
+	if p.Phase == idle.Ended {
 		l.Cut()
 	}
 	return l, nil
@@ -113,7 +119,8 @@ func (p *Process) Send(d op.Delivery) error {
 	if isCollecting {
 		p.work.collected = append(p.work.collected, d)
 	} else if hasProgram {
-		p.work.Delivery, p.work.hasArrived = &d, false
+		p.work.Delivery = &d
+		p.work.hasArrived = false
 	}
 	r.mu.Unlock()
 	if !hasProgram {
@@ -184,13 +191,18 @@ func (r *run) close() {
 }
 
 // These are odd, so that no wrong time becomes right when it is moved by one.
-const anHour, aDay = time.Hour + 7*time.Minute + 13*time.Second, 24*time.Hour + 19*time.Minute + 37*time.Second
+const (
+	anHour = time.Hour + 7*time.Minute + 13*time.Second
+	aDay   = 24*time.Hour + 19*time.Minute + 37*time.Second
+)
 
 // shiftTimes lets time pass in the stores.
 func (r *run) shiftTimes(by time.Duration) error {
 	r.locked(func() {
-		if r.clock.Shifts = append(slices.Clip(r.clock.Shifts), by); r.system.mayLease() {
-			r.trace.Event(judge.Nobody, map[time.Duration]string{anHour: "an hour", aDay: "a day"}[by]+" passes, so that stored leases and backoffs end", "")
+		r.clock.Shifts = append(slices.Clip(r.clock.Shifts), by)
+		if r.system.mayLease() {
+			length := map[time.Duration]string{anHour: "an hour", aDay: "a day"}[by]
+			r.trace.Event(judge.Nobody, length+" passes, so that stored leases and backoffs end", "")
 		}
 	})
 	fixed := r.placeholders.FixedTimes(time.Now().Add(-2 * aDay))
@@ -202,7 +214,9 @@ func (r *run) mayHoldLongLease(differences []state.Difference) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.faults.Last().IsInRelay && !slices.Contains(r.clock.Shifts, aDay) &&
-		slices.ContainsFunc(differences, func(d state.Difference) bool { return d.Kind != state.Missing && r.relay.Uses(d.Source, "") })
+		slices.ContainsFunc(differences, func(d state.Difference) bool {
+			return d.Kind != state.Missing && r.relay.Uses(d.Source, "")
+		})
 }
 
 // effects holds the part of a result that is in no store.
@@ -230,7 +244,8 @@ func (r *run) snapshot() (state.Snapshot, error) {
 	}
 	r.mu.Lock()
 	all := slices.Concat(r.seed.Changes(rows), r.published, state.Calls(r.requests, r.Messages, rows))
-	clock, readers := r.clock, map[string]func() (any, error){}
+	clock := r.clock
+	readers := map[string]func() (any, error){}
 	for name, s := range r.states {
 		if s.read != nil {
 			readers[name] = s.read
@@ -271,8 +286,12 @@ func (r *run) tolerance() *judge.Tolerance {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return &judge.Tolerance{
-		Faults: r.faults.Clone(), Relay: r.relay, FaultFree: r.faultFree.snapshots, Ignored: slices.Concat(r.Ignore, r.DeadLetters),
-		HasDeadLetter: r.deadLetters > 0, HasShiftedTimes: len(r.clock.Shifts) > 0,
+		Faults:              r.faults.Clone(),
+		Relay:               r.relay,
+		FaultFree:           r.faultFree.snapshots,
+		Ignored:             slices.Concat(r.Ignore, r.DeadLetters),
+		HasDeadLetter:       r.deadLetters > 0,
+		HasShiftedTimes:     len(r.clock.Shifts) > 0,
 		HasLostConfirmation: slices.ContainsFunc(r.processes, func(p *Process) bool { return p.lostConfirmation }),
 	}
 }

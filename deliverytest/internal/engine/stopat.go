@@ -40,8 +40,10 @@ func (r *run) checkStopAt() error {
 	r.locked(func() { topics = slices.Clone(r.stoppable) })
 	for _, pattern := range r.StopAt {
 		text := fmt.Sprintf("the pattern %q in StopAt matches no publish", pattern)
+		if slices.ContainsFunc(topics, func(topic string) bool { return selects([]string{pattern}, topic) }) {
+			continue
+		}
 		switch {
-		case slices.ContainsFunc(topics, func(topic string) bool { return selects([]string{pattern}, topic) }):
 		case r.watch.Learner != nil && r.goesOnWithin(r.watch.Timeout/4): // the publish may be late
 			return errOutdated
 		case len(topics) == 0:
@@ -56,7 +58,8 @@ func (r *run) checkStopAt() error {
 // suggestStopAt adds advice to the error of an undisturbed run, if the program may be stuck on a message of its own.
 func (r *run) suggestStopAt(err error) error {
 	var problem *judge.Problem
-	if !errors.As(err, &problem) || problem.Kind != judge.TimedOut && problem.Kind != judge.Unacknowledged || r.current == nil {
+	isStuck := errors.As(err, &problem) && (problem.Kind == judge.TimedOut || problem.Kind == judge.Unacknowledged)
+	if !isStuck || r.current == nil {
 		return err
 	}
 	var topics []string

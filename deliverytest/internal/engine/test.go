@@ -79,18 +79,28 @@ type Test struct {
 func New(spec *Spec) *Test { return newTest(spec, new(localMachine), sharedPool) }
 
 func newTest(spec *Spec, m machine, p *pool) *Test {
-	t := &Test{Spec: spec, machine: m, pool: p, outdated: new(atomic.Pointer[run]), otherOrders: map[string][]state.Snapshot{}, isOrdered: map[string]bool{}}
-	t.share, t.inboxes = capacity/functionRuns, sync.OnceValue(t.findInboxes)
+	t := &Test{
+		Spec:        spec,
+		machine:     m,
+		pool:        p,
+		outdated:    new(atomic.Pointer[run]),
+		otherOrders: map[string][]state.Snapshot{},
+		isOrdered:   map[string]bool{},
+	}
+	t.share = capacity / functionRuns
+	t.inboxes = sync.OnceValue(t.findInboxes)
 	t.oneRun = newChanMutex()
 	return t
 }
 
 // Explore makes the reference, and starts to play the trials that it returns. The notes are for the log of the test.
 func (t *Test) Explore() (scenarios []*plan.Scenario, notes []string, err error) {
-	if t.template, err = t.newTemplate(); err != nil {
+	t.template, err = t.newTemplate()
+	if err != nil {
 		return nil, nil, err
 	}
-	if t.findings = t.template.findings; t.profile != nil {
+	t.findings = t.template.findings
+	if t.profile != nil {
 		return t.exploreProgram()
 	}
 	return t.planScenarios(t.makeFaultFreeRunOfFunction)
@@ -101,14 +111,16 @@ const maxScenarios = 3000
 
 // begin makes a reference with the given function, and starts to play its trials.
 func (t *Test) planScenarios(makeFaultFreeRun func() error) (scenarios []*plan.Scenario, notes []string, err error) {
-	t.placeholders, t.faultFreeRun = state.NewPlaceholders(t.template.rows, strings.Join(t.Messages, "\n")), faultFreeRun{}
+	t.placeholders = state.NewPlaceholders(t.template.rows, strings.Join(t.Messages, "\n"))
+	t.faultFreeRun = faultFreeRun{}
 	if err := makeFaultFreeRun(); err != nil {
 		return nil, nil, err
 	}
 	t.FixedPort = t.fixedPort
 	scenarios, notes = plan.Scenarios(t.Method, &t.FaultFreeRun)
 	if len(scenarios) > maxScenarios {
-		return nil, nil, fmt.Errorf("these messages need %d scenarios, and a test may have %d. Divide them among several tests; two for each handler are mostly enough", len(scenarios), maxScenarios)
+		return nil, nil, fmt.Errorf("these messages need %d scenarios, and a test may have %d. Divide them among several tests; two for each handler are mostly enough",
+			len(scenarios), maxScenarios)
 	}
 	t.OnPlan(len(scenarios))
 	t.executeAhead(scenarios)
@@ -120,7 +132,12 @@ func (t *Test) FinalState() state.Snapshot { return t.snapshots[len(t.Messages)]
 
 // Recorder returns what compares a result with a recorded file.
 func (t *Test) Recorder() state.Recorder {
-	return state.Recorder{Placeholders: t.placeholders, Seed: t.template.rows, Ignored: t.Ignores, Hide: t.first.unknownSecrets().hide}
+	return state.Recorder{
+		Placeholders: t.placeholders,
+		Seed:         t.template.rows,
+		Ignored:      t.Ignores,
+		Hide:         t.first.unknownSecrets().hide,
+	}
 }
 
 // LearnSetup runs Setup again, and masks the values that it generates. They are the same in all runs of a test, but not in the next test.
@@ -136,7 +153,8 @@ func (t *Test) LearnSetup() error {
 // Finish ends the first run, which has had the whole test to show work that it does late, and returns any such error.
 func (t *Test) Finish() error {
 	r := t.first
-	if r.stopAll(); r.err() != nil {
+	r.stopAll()
+	if r.err() != nil {
 		return r.explain(r.err())
 	}
 	if t.isRelayIdle && !t.IsPartial {
