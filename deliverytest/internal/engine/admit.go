@@ -10,8 +10,8 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
-// This file decides whether an operation passes, fails, waits or ends its process.
-// The callers of its methods hold run.mu, and none of the methods blocks.
+// This file decides whether an operation passes, fails, waits or ends its process. The callers of
+// its methods hold run.mu, and none of the methods blocks.
 
 // A pendingCrash is an operation that hangs, and at whose end its process will be killed.
 type pendingCrash struct {
@@ -21,20 +21,24 @@ type pendingCrash struct {
 	since time.Time
 }
 
-// isRetriedBy reports whether o repeats the operation that hangs, as a client does after its own
-// timeout. An operation that comes at once is no retry, but belongs to another worker.
-// c may be nil.
+// isRetriedBy reports whether o repeats the operation that hangs before a crash, as a client does
+// after its own timeout. An operation that comes at once is no retry, but belongs to another
+// worker. isRetriedBy returns false if c is nil.
 func (c *pendingCrash) isRetriedBy(o op.Operation, now time.Time) bool {
 	return c != nil && o.Name == c.name && now.Sub(c.since) > idle.Reaction
 }
 
-// admit decides about an operation that has come through a proxy of the given process.
+// admit decides what happens to an operation that has come through a proxy of the given process.
+// The operation is cut if its process has ended. It can meet a fault only if it belongs to the work
+// for a message, and otherwise passes. The caller holds run.mu.
 func (r *run) admit(through *Process, o op.Operation) decision {
 	p := r.actor(through)
 	r.hasCrossed = r.hasCrossed || p != through
 	switch {
 	case p.hasEnded(): // the operation is cut below
-	case o.Kind == op.Rollback && (p.work == nil || p.Phase == idle.Idle): // database/sql rolls back when a context ends
+	case o.Kind == op.Rollback && (p.work == nil || p.Phase == idle.Idle):
+		// database/sql rolls back when a context ends, which may be after the work. Such a rollback
+		// passes without a line in the trace.
 	case o.Kind == op.Rollback: // a rollback gets no fault, since its failure would show nothing
 		r.trace.Operation(p.name, o.Text, "")
 	default:
@@ -48,14 +52,16 @@ func (r *run) admit(through *Process, o op.Operation) decision {
 	return decision{process: p, verdict: op.Pass}
 }
 
-// admitWork adds o to w, which is the work of p, and decides what the faults of the run do to o.
+// admitWork adds the operation o to w, which is the current work of process p, and decides what the
+// faults of the run do to o. The caller holds run.mu.
 func (r *run) admitWork(p *Process, w *work, o op.Operation) decision {
 	// If the processes share their connections, the open transaction may be the rival's.
 	if mayBeRivalsTx := r.isShared && r.rivals != nil; o.IsOutsideTx && !mayBeRivalsTx {
 		o.Text = judge.OutsideTx + o.Text
 	}
 	now := time.Now()
-	if p.pendingCrash.isRetriedBy(o, now) { // if the retry got through, the crash would come after the operation
+	if p.pendingCrash.isRetriedBy(o, now) {
+		// If the retry got through, the crash would come after the operation and not before it.
 		r.trace.Operation(p.name, o.Text, "HANGS too")
 		untilCrash := pollWhile{condition: func() bool { return true }}
 		return decision{process: p, verdict: op.Cut, actions: []action{untilCrash}}
@@ -80,7 +86,8 @@ func (r *run) admitWork(p *Process, w *work, o op.Operation) decision {
 	case effect.Then == fault.Yield:
 		r.trace.Operation(p.name, o.Text, effect.Remark)
 		d.add(r.pause(p, effect.Lock, takeTurn)...)
-	case effect.Before == op.Hold && !o.Autocommits: // unlike in the fault-free run, the write is in a transaction
+	case effect.Before == op.Hold && !o.Autocommits:
+		// The fault holds an autocommit write, but this time the write is in a transaction.
 		r.giveUpLocked(judge.Unreached, r.faults.Missed())
 	default: // the operation passes, or its verdict is the whole fault
 		remark = effect.Remark
@@ -90,7 +97,9 @@ func (r *run) admitWork(p *Process, w *work, o op.Operation) decision {
 	return d
 }
 
-// recordProgress notes that p has made the operation o of w, which has met the given effect.
+// recordProgress records that process p has made the operation o as a part of work w, and that o
+// has met the given effect of a fault. Only a new operation or an injected error restarts the run's
+// timeout, so that an endless retry loop times out. The caller holds run.mu.
 func (r *run) recordProgress(p *Process, w *work, o op.Operation, effect fault.Effect, now time.Time) {
 	if o.Kind != op.Ack {
 		p.hasOperated = true
@@ -104,15 +113,17 @@ func (r *run) recordProgress(p *Process, w *work, o op.Operation, effect fault.E
 	}
 }
 
-// traces returns an action that adds an operation of p to the trace.
+// traces returns an action that adds a line for an operation of process p to the run's trace.
 func (r *run) traces(p *Process, text, remark string) action {
 	return update(func() { r.trace.Operation(p.name, text, remark) })
 }
 
-// crash starts the crash of p at o, and returns the actions that let o hang and then kill p.
+// crash begins the crash of process p at the operation o. It returns the actions that let o hang
+// and then kill p. The caller holds run.mu.
 func (r *run) crash(p *Process, o op.Operation, effect fault.Effect, now time.Time) []action {
 	line := r.trace.Operation(p.name, o.Text, effect.Remark)
-	// If the next message is to come meanwhile, its operations have the same names, and must pass.
+	// If the scenario sends the next message during the hang, the operations for that message have
+	// the same names. They must pass, and not count as retries.
 	if !r.faults.Last().AwaitsNextMessage && o.Kind != op.Ack {
 		p.pendingCrash = &pendingCrash{name: o.Name, since: now}
 	}
@@ -122,8 +133,9 @@ func (r *run) crash(p *Process, o op.Operation, effect fault.Effect, now time.Ti
 	}))
 }
 
-// pause returns the actions that give the turn of p to its rival, and then perform takeTurn.
-// Unless lock is "", they first delete the lock with that name.
+// pause returns the actions that pause process p in a race: they give the turn to the other
+// process, and then perform takeTurn, which waits for the turn to come back. Unless lock is "", the
+// actions first delete the lock with that name, as if it had expired. The caller holds run.mu.
 func (r *run) pause(p *Process, lock string, takeTurn []action) (actions []action) {
 	if lock != "" {
 		links := p.links

@@ -13,24 +13,39 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
-// This file calls the code under test, and limits its time.
+// This file calls the code under test, recovers from its panics, and limits its time.
 
+// pollInterval is how long the engine sleeps between two checks of a condition for which it gets no
+// signal.
 const pollInterval = 20 * time.Millisecond
 
-// A call runs the user's code in a goroutine of its own, since that may panic or never return.
+// A call is one invocation of the user's code, such as Start or the handler. It runs in a goroutine
+// of its own, since the user's code may panic or never return.
 type call struct {
-	name  string
+	// name says in error messages what was called, such as "the handler".
+	name string
+	// began is the time from which the call's timeout is counted.
 	began time.Time
-	done  chan struct{}
-	err   error
+	// done is closed when the call has ended.
+	done chan struct{}
+	// err is the result of the call. It may be read only after done is closed.
+	err error
 }
 
-// A panicError is the result of a call that has not returned.
-type panicError struct{ value, stack string }
+// A panicError is the result of a [call] that has panicked, or whose goroutine has exited as it
+// does after t.Fatal.
+type panicError struct {
+	// value is the argument of panic as text, without secrets.
+	value string
+	// stack is the stack trace of the panic, with only the frames of the user's code.
+	stack string
+}
 
 func (e *panicError) Error() string { return "panic: " + e.value + "\n" + e.stack }
 
-// launch starts a call of f. If then is not nil, it gets the error of f and returns that of the call.
+// launch calls f in a new goroutine, and returns without waiting. A panic in f becomes a
+// [panicError], and secrets are removed from the error of f. If then is not nil, it is called with
+// the error of f, and its result becomes the error of the call.
 func (r *run) launch(name string, f func() error, then func(error) error) *call {
 	c := &call{name: name, began: time.Now(), done: make(chan struct{})}
 	r.calls = append(r.calls, c)
@@ -55,7 +70,8 @@ func (r *run) launch(name string, f func() error, then func(error) error) *call 
 	return c
 }
 
-// userFrames returns the part of a stack between a panic and this library.
+// userFrames returns a goroutine's stack trace without the frames of the Go runtime and of this
+// library, so that only the user's code is left.
 func userFrames(stack string) string {
 	lines := strings.Split(stack, "\n")
 	var kept []string
@@ -69,6 +85,8 @@ func userFrames(stack string) string {
 	return strings.Join(kept, "\n")
 }
 
+// closesWithin waits until done is closed or the limit has passed, and reports whether done was
+// closed.
 func closesWithin(done <-chan struct{}, limit time.Duration) bool {
 	timer := time.NewTimer(limit)
 	defer timer.Stop()
@@ -80,11 +98,14 @@ func closesWithin(done <-chan struct{}, limit time.Duration) bool {
 	}
 }
 
+// overdue returns the error message for a call that has not returned within the limit.
 func (c *call) overdue(limit time.Duration) string {
 	return fmt.Sprintf("%s has not returned within the Timeout of %v", c.name, limit)
 }
 
-// prepare calls a function of the test that must not fail.
+// prepare calls f, a function of the user's test such as Setup or Start, and waits for it. If f
+// fails, prepare ends the run with an error that blames the test, and that calls f by the given
+// name. The caller must not hold run.mu.
 func (r *run) prepare(name string, f func() error) error {
 	c := r.launch(name, f, nil)
 	if err := r.await(c); err != nil || c.err == nil {
@@ -93,7 +114,9 @@ func (r *run) prepare(name string, f func() error) error {
 	return r.giveUp(judge.Misuse, name+" fails: "+c.err.Error())
 }
 
-// begin has p do w: it handles the message, or makes one round of the relay.
+// begin gives process p the turn, and lets p start on work w: either the handling of a message or
+// one round of the relay. It returns the running call without waiting for it. The caller must not
+// hold run.mu.
 func (r *run) begin(p *Process, w *work) *call {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -115,7 +138,9 @@ func (r *run) begin(p *Process, w *work) *call {
 		switch {
 		case p.Phase == idle.Ended, !errors.As(err, &panicErr):
 			return r.system.finish(p, w, err)
-		case r.faults.IsInjected(): // as MustExec does; the process dies and is started again
+		case r.faults.IsInjected():
+			// A panic after an injected fault, as from sqlx's MustExec, counts as a crash. The
+			// process ends, and another process is started.
 			r.trace.Event(p.name, "panics: "+panicErr.value, "")
 			p.end()
 			return errEnded
@@ -124,13 +149,16 @@ func (r *run) begin(p *Process, w *work) *call {
 	})
 }
 
-// gets adds to the story that p gets a message. The caller holds r.mu.
+// traceDelivery adds a line to the trace which says that process p gets the message with the given
+// index. The caller holds run.mu.
 func (r *run) traceDelivery(p *Process, message int) {
 	text := fmt.Sprintf("gets %s: %s", r.Method.NameOf(message), state.Short(r.Messages[message]))
 	r.trace.Event(p.name, text, "")
 }
 
-// await waits for the end of c, and returns the problem of the run.
+// await waits until the call c ends, or until the run ends with a problem such as a timeout. It
+// returns the run's problem, or nil; the call's own error is in c.err. It returns errVerdictKnown
+// if r.isVerdictKnown ends the wait early. The caller must not hold run.mu.
 func (r *run) await(c *call) error {
 	ticker := time.NewTicker(5 * pollInterval)
 	defer ticker.Stop()
@@ -142,7 +170,8 @@ func (r *run) await(c *call) error {
 			return r.err()
 		case <-ticker.C:
 			if isVerdictKnown := r.isVerdictKnown; isVerdictKnown != nil {
-				r.isVerdictKnown = nil // it may make calls of its own
+				// The function may itself call await, which must not call the function again.
+				r.isVerdictKnown = nil
 				if isVerdictKnown() {
 					return errVerdictKnown
 				}
@@ -158,7 +187,10 @@ func (r *run) await(c *call) error {
 	}
 }
 
-// checkTime ends the run if c has had the given multiple of its time, or is no longer of use.
+// checkTime ends the run and returns its problem if the call c has taken longer than the given
+// multiple of the timeout. It also ends the run if the fault-free run, with which this run would be
+// compared, has turned out to be incomplete. The time that a server takes to start does not count.
+// The caller must not hold run.mu.
 func (r *run) checkTime(c *call, multiple time.Duration) error {
 	if late := r.outdated.Load(); late != nil && late != r {
 		return r.giveUp(judge.Misuse, errOutdated.Error())
@@ -178,7 +210,9 @@ func (r *run) checkTime(c *call, multiple time.Duration) error {
 	return s.checkTime(c, multiple)
 }
 
-// whyStuck returns what is known of the reason for a timeout. otherwise applies to a live process that waits for no server.
+// whyStuck returns a sentence to append to the message of a timeout, which names the likely reason:
+// a server's own diagnosis, a crash, a database lock or an outage. If none of these applies, it
+// returns otherwise, or "" if no process has had a turn yet. The caller must not hold run.mu.
 func (r *run) whyStuck(otherwise string) string {
 	for _, server := range r.all() {
 		if d, ok := server.(op.Diagnoser); ok && d.WhyStuck() != "" {

@@ -7,13 +7,15 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
-// This file has the only function in which an operation waits. All other code on the path of an
-// operation holds run.mu from its first line to its last. Such code makes a decision, which lists
-// what is to happen, and [run.carryOut] then goes through the list.
+// This file has [run.carryOut], the only function in which an operation waits. All other code on
+// the path of an operation holds run.mu from its first line to its last. Such code makes a
+// [decision], which lists what is to happen, and carryOut then goes through the list.
 
-// A decision says what happens to one operation, or to one response.
+// A decision says what happens to one operation of the code under test, or to the response to one
+// operation: which waits and updates come first, and which verdict the proxy then gets.
 type decision struct {
-	// process is the process whose code has made the operation. Its end cuts short each wait.
+	// process is the process whose code has made the operation. If that process ends, each wait in
+	// actions ends too.
 	process *Process
 	// actions lists what happens before the proxy gets the verdict, in order.
 	actions []action
@@ -29,28 +31,32 @@ type decision struct {
 // add appends actions to d.
 func (d *decision) add(actions ...action) { d.actions = append(d.actions, actions...) }
 
-// An action is one part of a [decision]. It has one of the types below.
+// An action is one thing that [run.carryOut] does for a [decision]: an [update], [ioCall], [sleep],
+// [waitWhile], [pollWhile], [awaitTurn] or [cutIf].
 type action interface{ isAction() }
 
 type (
-	// An update changes the run. It is called with run.mu held, and must not block.
+	// An update is an action that changes the run. It is called with run.mu held, and must not block.
 	update func()
-	// An ioCall talks to a server or to the operating system. It is called without run.mu.
+	// An ioCall is an action that talks to a server or to the operating system. It is called
+	// without run.mu, and may block.
 	ioCall func()
-	// A sleep holds back the operation for a fixed time.
+	// A sleep is an action that holds back an operation for a fixed time, or until its process ends.
 	sleep time.Duration
 	// A waitWhile holds back the operation while a condition is true. The condition is called with
-	// run.mu held. It may depend only on the turn and on phases, whose changes signal run.changed.
+	// run.mu held. It is checked again only when run.changed is signaled, which happens when a
+	// process gets the turn or ends.
 	waitWhile func() bool
 	// A pollWhile holds back the operation while a condition is true, and checks that periodically.
 	pollWhile struct {
-		// condition is called with run.mu held.
+		// condition reports whether the operation must go on waiting. It is called with run.mu held.
 		condition func() bool
 		// limit is the longest time to wait, or 0 for no limit.
 		limit time.Duration
 	}
 	// An awaitTurn holds back the operation until its process has the turn. In a race, it also
 	// waits until each statement of the rival has either finished or is blocked by a lock.
+	// The rival is the other process of the race.
 	awaitTurn struct{}
 	// A cutIf skips the remaining actions and changes the verdict to Cut, if a condition is true.
 	// The condition is called with run.mu held.
@@ -130,7 +136,7 @@ func (r *run) carryOut(decide func() decision) decision {
 // hasEnded reports whether p has crashed or was stopped. The caller holds run.mu.
 func (p *Process) hasEnded() bool { return p.Phase == idle.Ended }
 
-// lacksTurn reports whether p is at work while another process has the turn. A process that is not
-// at work needs no turn: the relay of an idle program may hold a lock that its rival waits for.
-// The caller holds run.mu.
+// lacksTurn reports whether p is at work on a message while another process has the turn, so that
+// the operations of p must wait. A process that is not at work needs no turn: the relay of an idle
+// program may hold a lock for which the other process of a race waits. The caller holds run.mu.
 func (p *Process) lacksTurn() bool { return p.Phase == idle.Working && p.run.turn != p }

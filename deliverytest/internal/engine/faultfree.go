@@ -15,33 +15,49 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
-// This file makes the template, and checks that the undisturbed run can be the measure of all others.
+// This file makes the template from which each run starts. It also makes and checks the fault-free
+// runs, with whose final state each scenario is compared.
 
-// traits holds what a run has found out about the service, and passes on to the later ones.
+// findings holds what the first runs of a test have found out about the service, and what all later
+// runs rely on.
 type findings struct {
-	// profile is nil for a function.
+	// profile is what the test has learned about a program's background queries and timing. It is
+	// nil in an in-process test.
 	profile *idle.Profile
-	// isShared reports whether a process may use the connections of another, as it does if Start sets a global.
-	// If that or fixedPort is set, the runs take turns.
-	isShared  bool
+	// isShared is true if one process may use the connections of another process, as happens if
+	// Start stores them in a global variable. The runs of the test then go one at a time.
+	isShared bool
+	// fixedPort is the port on which the program insists on listening, or 0. If there is such a
+	// port, the runs of the test go one at a time.
 	fixedPort int
-	// isUnacknowledged reports whether the service does something that no acknowledgement or answer waits for.
+	// isUnacknowledged is true if the service does work that no acknowledgement or response waits
+	// for, such as a publish without a confirmation. Only silence then shows that the service is
+	// done.
 	isUnacknowledged bool
 }
 
-// A template is the data that each run starts from.
+// A template is the data that each run starts from: the contents of the stores after Setup and one
+// call of Start.
 type template struct {
+	// stores holds the frozen store of each backend. Each run gets its own copy of each store.
 	stores map[*op.Backend]op.Store
-	rows   map[string][]string
+	// rows holds the rows of the stores, by table. A final state lists only what differs from these
+	// rows.
+	rows map[string][]string
+	// findings holds what the one call of Start has shown about the service.
 	findings
 }
 
+// newTemplate makes a run on empty servers that calls Setup, and starts and stops one process. It
+// returns what the stores then hold, as a template for other runs.
 func (t *Test) newTemplate() (*template, error) {
 	r, err := t.newRun(nil)
 	if err != nil {
 		return nil, err
 	}
-	t.kept = append(t.kept, r) // its ports tell whether a later run uses a connection of Setup
+	// The run keeps its proxies open, so that they notice if a later run uses a connection of
+	// Setup.
+	t.kept = append(t.kept, r)
 	if err := r.setUp(); err != nil {
 		return nil, err
 	}
@@ -61,29 +77,38 @@ func (t *Test) newTemplate() (*template, error) {
 	return made, cmp.Or(r.err(), err, r.eachStore(op.Store.Freeze))
 }
 
-// setUp runs Setup in a new run on empty servers.
+// setUp calls the user's Setup function, if there is one. r must be a new run on empty servers.
 func (r *run) setUp() error {
 	if r.Setup == nil {
 		return nil
 	}
-	p, _ := r.newProcess() // a new run has no problem
+	// newProcess fails only in a run that has a problem, and this run is new.
+	p, _ := r.newProcess()
 	return r.prepare("Setup", func() error { return r.Setup(p) })
 }
 
-// A faultFreeRun is what an undisturbed run has done.
+// A faultFreeRun records what the service has done in a run that delivers each message once, in
+// order and without faults.
 type faultFreeRun struct {
+	// FaultFreeRun holds the operations for each message, from which package plan derives the
+	// scenarios.
 	plan.FaultFreeRun
-	// snapshots holds the result at the start, and after each message.
+	// snapshots holds the state before the first message, followed by the state after each message.
 	snapshots []state.Snapshot
-	// output holds the shapes of the lines that a program has printed, and unfed is a note about the topics that it has read in vain.
-	output              map[string]bool
+	// output holds the lines that a program has printed, without their variable parts. The trace of
+	// a scenario uses them to tell usual output from new output.
+	output map[string]bool
+	// unusedSubscriptions is a note for the test's log. It names the topics that the program reads,
+	// but to which the test sends nothing. It is "" if there are no such topics.
 	unusedSubscriptions string
 }
 
-// after returns the right result after the messages up to i.
+// after returns the state of the fault-free run after the messages 0 to i, as a list of right
+// states with one element. The caller may append to the list.
 func (ff *faultFreeRun) after(i int) []state.Snapshot { return ff.snapshots[i+1 : i+2 : i+2] }
 
-// runFaultFree starts the service, and delivers each message once.
+// runFaultFree starts the service, delivers each message once without any fault, and returns a
+// record of what the service has done.
 func (r *run) runFaultFree() (ff faultFreeRun, err error) {
 	r.locked(func() { r.watch.Mode = idle.FaultFree })
 	if _, err := r.liveProcess(nil); err != nil {
@@ -92,11 +117,17 @@ func (r *run) runFaultFree() (ff faultFreeRun, err error) {
 	return r.system.deliverOnce()
 }
 
+// errDeadLetter is the error for a fault-free run in which the service stores a message in one of
+// the places that the option DeadLetters lists.
 var errDeadLetter = errors.New("a message ends as a dead letter. If it should, give it a test of its own without DeadLetters, in which that is its effect")
 
+// reopenAdvice is a part of each error about a service that does not use the database connection of
+// its own process.
 const reopenAdvice = "Start must open the database anew on Process.URL, each time that it is called"
 
-// checkFaultFreeRun returns an error if agreeing with the first run would prove nothing. unused, if set, is one such error.
+// checkFaultFreeRun returns an error if comparing scenarios with the first fault-free run would
+// prove nothing: the service bypasses the proxies, a message changes nothing, or a pattern in
+// StopAt matches nothing. unused is a further such error that the caller has found, or nil.
 func (t *Test) checkFaultFreeRun(unused error) error {
 	r := t.first
 	err := cmp.Or(r.eachStore(checkBypass), unused)
@@ -112,6 +143,8 @@ func (t *Test) checkFaultFreeRun(unused error) error {
 	return nil
 }
 
+// checkBypass returns an error if the service has connected to the store directly. No fault can be
+// injected into a connection that bypasses the proxy.
 func checkBypass(s op.Store) error {
 	isBypassed, err := s.IsBypassed()
 	if isBypassed {
@@ -120,10 +153,14 @@ func checkBypass(s op.Store) error {
 	return err
 }
 
-// checkEffect returns an error unless a message changes the result. All runs would otherwise agree.
+// checkEffect returns an error if message i has changed nothing in the fault-free run, or has
+// changed only an inbox table although its handler also writes to other tables. Every scenario
+// would pass for such a message.
 func (t *Test) checkEffect(i int) error {
 	changes := t.first.diff(t.snapshots[i], t.snapshots[i+1])
-	if len(changes) == 0 && t.Method == plan.Late && i > 0 { // an earlier one may have led to a final state
+	if len(changes) == 0 && t.Method == plan.Late && i > 0 {
+		// An earlier message may have led to a status that no later message changes, so message i
+		// is also tried alone.
 		for _, alone := range t.finalStateOf(0, i) {
 			changes = t.first.diff(t.snapshots[0], alone)
 		}
@@ -146,7 +183,8 @@ func (t *Test) checkEffect(i int) error {
 		"Ignored fields, generated IDs and recent times do not count as changes", t.Method.NameOf(i), what)
 }
 
-// finalStateOf delivers the first messages as usual, and then the others. It returns that result, or none if the service refuses that order.
+// finalStateOf is like [Test.deliverInOrder], but makes only one run for each order of messages,
+// and remembers the result.
 func (t *Test) finalStateOf(first int, others ...int) []state.Snapshot {
 	key := fmt.Sprint(first, others)
 	if _, isKnown := t.otherOrders[key]; !isKnown {
@@ -155,6 +193,10 @@ func (t *Test) finalStateOf(first int, others ...int) []state.Snapshot {
 	return t.otherOrders[key]
 }
 
+// deliverInOrder makes a run without faults. The run delivers the messages whose index is below
+// first in their usual order, and then the messages with the indexes in others. deliverInOrder
+// returns the final state as a list with one element, or nil if the run fails, as it does if the
+// service rejects that order.
 func (t *Test) deliverInOrder(first int, others ...int) []state.Snapshot {
 	var got state.Snapshot
 	_, err := t.withRun(t.template, t.share, func(r *run) (err error) {
@@ -170,7 +212,9 @@ func (t *Test) deliverInOrder(first int, others ...int) []state.Snapshot {
 	return []state.Snapshot{got}
 }
 
-// learn makes another undisturbed run from a template, and masks the values that it generates differently.
+// learn makes another fault-free run from the given template, with offset sequences. Values that
+// differ from the first fault-free run, such as generated IDs, are replaced by placeholders in all
+// later comparisons.
 func (t *Test) learn(from *template) error {
 	t.comparedAt = time.Now()
 	var again faultFreeRun
@@ -183,8 +227,10 @@ func (t *Test) learn(from *template) error {
 	return t.compareRuns(r, again, err, from == t.template)
 }
 
-// compareRuns masks what differs in the result of r, a further undisturbed run that has ended with err.
-// If it has had the same seed as the first, nothing else may differ.
+// compareRuns compares a further fault-free run r with the first fault-free run, and learns
+// placeholders for the generated values that differ. again is the record of r, and err is the error
+// of r. If hasSameSeed is true, both runs have started from the same template, and any remaining
+// difference is an error.
 func (t *Test) compareRuns(r *run, again faultFreeRun, err error, hasSameSeed bool) error {
 	const advice = "If the service keeps something in a package-level variable, reset that in Start"
 	switch {
@@ -204,11 +250,14 @@ func (t *Test) compareRuns(r *run, again faultFreeRun, err error, hasSameSeed bo
 	for _, d := range t.placeholders.Reordered(seen[0][len(t.Messages)], seen[1][len(t.Messages)]) {
 		t.placeholders.Unorder(d.Source)
 	}
-	if !hasSameSeed { // its seed may have other UUIDs and times, which are not masked
+	if !hasSameSeed {
+		// The other template may have other UUIDs and times, which have no placeholders.
 		return nil
 	}
 	for i, want := range t.snapshots {
-		isStarting := i == 0 && t.IsProgram // only the runs that learn wait for the end of that
+		// A program may still be initializing at the first snapshot, since only the runs that learn
+		// its profile wait for that.
+		isStarting := i == 0 && t.IsProgram
 		if differences := r.diff(want, again.snapshots[i]); len(differences) > 0 && !isStarting {
 			var patterns []string
 			for _, d := range slices.Concat(differences, r.diff(t.FinalState(), again.snapshots[len(t.Messages)])) {

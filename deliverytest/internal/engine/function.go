@@ -15,16 +15,25 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
-// A function is the [subject] whose handler and relay the test calls. It has done all when they return.
+// This file has the system under test of an in-process test, and makes the fault-free runs of such
+// a test.
+
+// A function is the [system] under test in an in-process test. The engine calls its handler and its
+// relay directly, and its work is done when they return.
 type function struct{ *run }
 
-// maxRounds leaves a relay room for an outage, with a backoff after each attempt.
+// maxRounds is the most rounds that a relay gets to finish its work before the run times out. It
+// leaves room for an outage with a backoff after each attempt.
 const maxRounds = 120
 
+// decide treats each statement and HTTP request as an operation that may meet a fault, since an
+// in-process service has no background queries. The caller holds run.mu.
 func (f function) decide(p *Process, o op.Operation) (idle.Request, decision) {
 	return idle.Request{Operation: o}, f.admit(p, o)
 }
 
+// workFor returns the work that process p is doing, or nil during Start. It ends the run if the
+// operation o comes while neither the handler nor the relay is running. The caller holds run.mu.
 func (f function) workFor(p *Process, o op.Operation) *work {
 	if p.Phase == idle.Idle {
 		f.giveUpLocked(judge.Misuse, fmt.Sprintf("this operation ran although no handler was running: %s\n"+
@@ -32,19 +41,26 @@ func (f function) workFor(p *Process, o op.Operation) *work {
 			"If it belongs to a relay, do not run its loop, not even for a limited time, but pass one round to Process.Relay", state.Short(o.Text)))
 		return nil
 	}
-	if p.work != nil && p.work.IsRelay && o.Kind == op.Publish { // it may send only after a fault
+	if p.work != nil && p.work.IsRelay && o.Kind == op.Publish {
+		// Some relays publish only after a fault, so the fault-free run has not shown this publish.
 		f.relay.Operations = append(slices.Clip(f.relay.Operations), o)
 	}
-	return p.work // Start has none, and so gets no faults
+	// During Start there is no work, so the operations of Start meet no faults.
+	return p.work
 }
 
+// hang returns the actions that hold back the operation o during a fault. Only a publish of a
+// process with a real broker is held, for a moment, since only a broker's client may let the
+// handler go on without a response. The caller holds run.mu.
 func (f function) hang(p *Process, o op.Operation, _ fault.Hang) []action {
-	if o.Kind == op.Publish && slices.ContainsFunc(p.links, isBroker) { // only a real client may let it go on without an answer
+	if o.Kind == op.Publish && slices.ContainsFunc(p.links, isBroker) {
 		return []action{sleep(idle.Reaction)}
 	}
 	return nil
 }
 
+// task adds the start of work w to the trace, and returns a function that does w in process p. That
+// function calls the handler, or one round of each relay. The caller holds run.mu.
 func (f function) task(p *Process, w *work) func() error {
 	call := func() error { return p.handle(p.ctx, w.Message) }
 	if relays := p.relays; w.IsRelay {
@@ -62,18 +78,23 @@ func (f function) task(p *Process, w *work) func() error {
 	if !slices.ContainsFunc(p.links, isBroker) {
 		return call
 	}
-	return func() error { // a client that waits for no answer may not have sent its message yet
+	return func() error {
+		// A broker's client that waits for no confirmation may send its message after the call has
+		// returned, so the task also waits until the process is idle.
 		err := call()
 		f.locked(func() {
 			w.hasReturned = p.Phase != idle.Ended
 			p.Acts(time.Now())
 		})
-		p.awaitIdle(f.quiet) // the run keeps any problem
+		// The run records any error of this wait.
+		p.awaitIdle(f.quiet)
 		return err
 	}
 }
 
-// quiet returns how long a client of a broker may still hold a message.
+// quiet returns how long a process must be silent after its call has returned, before it counts as
+// idle. The time is 0 unless the service publishes without confirmations, in which case its broker
+// client may still hold a message. The caller holds run.mu.
 func (f function) quiet() time.Duration {
 	if f.watch.IsUnacknowledged {
 		return idle.Reaction
@@ -81,18 +102,22 @@ func (f function) quiet() time.Duration {
 	return 0
 }
 
+// finish records that the call for work w in process p has returned err, and injects a crash before
+// the acknowledgement if the scenario has one there. It returns the error that a broker would see,
+// which is errEnded if p has crashed first. The caller holds run.mu.
 func (f function) finish(p *Process, w *work, err error) error {
 	switch {
-	case p.Phase == idle.Ended && w.hasReturned: // the crash has come after the answer
+	case p.Phase == idle.Ended && w.hasReturned:
+		// The process has crashed only after its call had returned.
 		if err == nil {
 			f.trace.Event(p.name, "had returned nil by then, without waiting for that", "")
 		}
 		return err
-	case p.Phase == idle.Ended: // a dead process returns nothing
+	case p.Phase == idle.Ended: // a crashed process returns nothing to its broker
 		return errEnded
 	case err != nil:
 		f.trace.Event(p.name, "returns the error: "+state.Short(err.Error()), "")
-	case w.IsRelay: // a round has no acknowledgement
+	case w.IsRelay: // a round of the relay has no acknowledgement at which to crash
 	case f.faults.MeetReturn(w.Work):
 		f.trace.Event(p.name, "returns nil", "the process CRASHES before its acknowledgement")
 		p.end()
@@ -101,16 +126,25 @@ func (f function) finish(p *Process, w *work, err error) error {
 		f.trace.Event(p.name, "returns nil", "")
 	}
 	p.Phase = idle.Idle
-	if p.lostConfirmation { // it is up to main to connect to the broker again
+	if p.lostConfirmation {
+		// A publish has cost the process its connection to the broker. Connecting again is the job
+		// of the service's main function, for which a new process stands in.
 		p.end()
 	}
 	return err
 }
 
+// mayLease returns true, since the engine cannot tell whether an in-process service stores leases
+// or backoffs.
 func (function) mayLease() bool { return true }
 
+// awaited returns nil: an in-process service is done when its call returns, so there is no state to
+// wait for.
 func (function) awaited([]state.Snapshot) []state.Snapshot { return nil }
 
+// perform does work w in the current process, and starts a process first if none is alive.
+// handlerErr is the error of the handler or the relay, and err is the problem that has ended the
+// run. The caller must not hold run.mu.
 func (f function) perform(w *work) (handlerErr, err error) {
 	p, err := f.liveProcess(nil)
 	if err != nil {
@@ -123,13 +157,20 @@ func (f function) perform(w *work) (handlerErr, err error) {
 	return c.err, nil
 }
 
+// settle runs the relay, if there is one, until the relay has done all that follows from the given
+// message. want lists the right states, or is nil if they are not known. The caller must not hold
+// run.mu.
 func (f function) settle(message int, want []state.Snapshot) error {
 	_, err := f.drain(relaying(message), want)
 	return err
 }
 
-// drain runs the relay until a round does nothing. Unless the result is then one of want, it lets time pass, and goes
-// on if that has helped. It returns the number of steps at the start, and at the end of each round that did something.
+// drain runs rounds of the relay, as work w, until a round does nothing. If want is not nil and the
+// state is then none of the states in want, drain shifts the stored timestamps so that leases and
+// backoffs end, and goes on if that has helped.
+//
+// ends begins with 0. For each round that has done something, ends then has the number of
+// operations in w at the end of that round. The caller must not hold run.mu.
 func (f function) drain(w *work, want []state.Snapshot) (ends []int, err error) {
 	ends = []int{0}
 	if p, err := f.liveProcess(nil); err != nil || !p.hasRelay() {
@@ -146,7 +187,7 @@ func (f function) drain(w *work, want []state.Snapshot) (ends []int, err error) 
 		var after state.Snapshot
 		after, err = f.snapshotUnless(err)
 		switch {
-		case err != nil: // the loop ends
+		case err != nil: // the error ends the loop, and is returned
 		case w.hasTried, len(f.diff(before, after)) > 0: // the round has done something
 			hasShifted = false
 			ends = append(ends, len(w.Operations))
@@ -159,7 +200,7 @@ func (f function) drain(w *work, want []state.Snapshot) (ends []int, err error) 
 		case f.mayHoldLongLease(f.differences(want, after)):
 			err = f.shiftTimes(aDay)
 		default:
-			// Shifting the timestamps has not helped.
+			// The state is wrong, and shifting the timestamps has not helped.
 			return ends, nil
 		}
 		before = after
@@ -167,12 +208,16 @@ func (f function) drain(w *work, want []state.Snapshot) (ends []int, err error) 
 	return ends, err
 }
 
+// hasRelay reports whether Start has registered a relay with [Process.Relay]. The caller must not
+// hold run.mu.
 func (p *Process) hasRelay() bool {
 	p.run.mu.Lock()
 	defer p.run.mu.Unlock()
 	return len(p.relays) > 0
 }
 
+// race starts a second process, and lets the current process do first while the second process does
+// second. See [run.interleave] for mayMiss and the results. The caller must not hold run.mu.
 func (f function) race(first, second *work, mayMiss bool) (handlerErrs [2]error, err error) {
 	a, err := f.liveProcess(nil)
 	if err != nil {
@@ -185,11 +230,15 @@ func (f function) race(first, second *work, mayMiss bool) (handlerErrs [2]error,
 	return f.interleave(a, b, first, second, mayMiss)
 }
 
+// relayWork calls the handler for the given message, so that the outbox has rows. It returns the
+// work in which the relay will send these rows. The caller must not hold run.mu.
 func (f function) relayWork(message int) (*work, error) {
 	_, err := f.perform(handling(message))
 	return relaying(message), err
 }
 
+// checkTime ends the run with a timeout, and returns that problem, if the call c has run for longer
+// than the given multiple of the timeout. The caller must not hold run.mu.
 func (f function) checkTime(c *call, multiple time.Duration) error {
 	f.mu.Lock()
 	limit := f.watch.Timeout + f.watch.ResponseDelay
@@ -208,6 +257,10 @@ func (f function) checkTime(c *call, multiple time.Duration) error {
 	return f.giveUp(judge.TimedOut, c.overdue(limit)+f.whyStuck(hint))
 }
 
+// deliverOnce calls the handler once for each message, and runs the relay to its end after each
+// message. It returns the operations and the snapshots. It fails if the handler fails, a message
+// becomes a dead letter, or the relay sends nothing although the outbox has rows. The caller must
+// not hold run.mu.
 func (f function) deliverOnce() (ff faultFreeRun, err error) {
 	now, err := f.snapshot()
 	ff.snapshots = append(ff.snapshots, now)
@@ -225,7 +278,8 @@ func (f function) deliverOnce() (ff faultFreeRun, err error) {
 		if now, err = f.snapshotUnless(err); err != nil {
 			return ff, err
 		}
-		// A relay that only marks its rows has sent nothing, or not through Publish.
+		// A relay counts as active if it has published, or has written somewhere new. A relay that
+		// only marks its rows has sent nothing, or has not sent through Process.Publish.
 		isNew := func(source string) bool { return !slices.Contains(handled.Sources(), source) }
 		relayActs = relayActs || slices.ContainsFunc(relay.Operations, op.Operation.IsOutgoing) ||
 			slices.ContainsFunc(now.Sources(), isNew)
@@ -251,16 +305,21 @@ func (f function) deliverOnce() (ff faultFreeRun, err error) {
 	return ff, err
 }
 
+// errIdleRelay is the error for an in-process test whose relay never sends anything, so that the
+// test could find no bug in the relay.
 var errIdleRelay = errors.New("the relay sends nothing. The handler may not have stored a row that it selects, or it may not send through Process.Publish")
 
-// makeFaultFreeRunOfFunction sets t.reference.
+// makeFaultFreeRunOfFunction makes the first fault-free run of an in-process test, and stores its
+// record in t.faultFreeRun. It then makes a second run to learn which values are generated, and
+// checks that scenarios can be compared with the first run.
 func (t *Test) makeFaultFreeRunOfFunction() error {
 	r, err := t.newRun(t.template)
 	if err != nil {
 		return err
 	}
 	t.kept = append(t.kept, r)
-	// A second process stands by. If steps come through that one, Start has set a global.
+	// A second process is started, but gets no message. If operations come through the proxies of
+	// the second process, Start keeps its connections in a global variable.
 	r.isShared = true
 	r.watch.IsUnacknowledged = true
 	if _, err = r.liveProcess(nil); err == nil {
@@ -278,7 +337,8 @@ func (t *Test) makeFaultFreeRunOfFunction() error {
 		t.ended = time.Now()
 	})
 	t.HasRelay = r.current.hasRelay()
-	t.isRelayIdle = r.current.hasRelay() && !r.hasRelayed // it may be one that works only after a fault
+	// An idle relay is no error yet, since some relays have work only after a fault.
+	t.isRelayIdle = r.current.hasRelay() && !r.hasRelayed
 	handlers, relays := t.Operations()
 	t.isUnacknowledged = slices.ContainsFunc(slices.Concat(handlers, relays), func(o op.Operation) bool {
 		return o.Risk == op.Unconfirmed
@@ -292,7 +352,9 @@ func (t *Test) makeFaultFreeRunOfFunction() error {
 	return t.checkFaultFreeRun(err)
 }
 
-// staleConnection returns an error if the run r has failed because the service has kept a connection to the template.
+// staleConnection returns an error if the run r seems to have failed because the service still uses
+// a connection from the run that made the template, as happens with a pool in a global variable.
+// Otherwise it returns nil.
 func (t *Test) staleConnection(r *run) error {
 	wasReused := func(p *Process) bool {
 		return len(p.linksTo(func(l *link) bool { return isStore(l) && l.Usage().Late > 0 })) > 0

@@ -10,17 +10,22 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
-// This file receives the operations from the proxies, and records what each kind of operation
-// adds to the run. admit.go decides whether an operation meets a fault. The callers of the
-// methods of run in both files hold run.mu, and none of these methods blocks.
+// This file receives the operations from the proxies, and records what each kind of operation adds
+// to the run. admit.go decides whether an operation meets a fault. In both files, the callers of
+// the methods of run hold run.mu, and none of these methods blocks.
 
-// A gate is the [op.Gate] between one process and one server.
+// A gate is the [op.Gate] that the proxy between one process and one server asks about each
+// operation.
 type gate struct {
+	// Process is the process whose connections the proxy serves.
 	*Process
 	// server is the name of the backend, such as "the database".
 	server string
 }
 
+// Before implements [op.Gate]. It blocks for as long as the operation o must wait, and returns the
+// verdict on o. The proxy must call the returned function with the server's response, and that call
+// may block too.
 func (g gate) Before(o op.Operation) (op.Verdict, op.After) {
 	r := g.run
 	d := r.carryOut(func() decision { return g.decide(o) })
@@ -32,10 +37,13 @@ func (g gate) Before(o op.Operation) (op.Verdict, op.After) {
 	}
 }
 
-// decide returns what happens to o. The caller holds run.mu.
+// decide returns what happens to the operation o. It passes o on to the method for its kind: an
+// acknowledgement, a publish, an HTTP request or a statement. The caller holds run.mu.
 func (g gate) decide(o op.Operation) decision {
 	r := g.run
-	if o.Kind == op.Ack { // it gets no server, so that no outage makes it fail
+	if o.Kind == op.Ack {
+		// An acknowledgement's Server stays empty, so that no outage of a server makes the
+		// acknowledgement fail.
 		return r.decideAck(g.Process, o)
 	}
 	o.Server = g.server
@@ -48,6 +56,8 @@ func (g gate) decide(o op.Operation) decision {
 	return r.decideStatement(g.Process, o)
 }
 
+// Note implements [op.Gate]. It adds text, such as "requeues it", to the trace, and counts that as
+// activity of the process. It does nothing before the process's first work or after its end.
 func (g gate) Note(text string) {
 	g.run.locked(func() {
 		if g.work != nil && !g.hasEnded() {
@@ -57,6 +67,8 @@ func (g gate) Note(text string) {
 	})
 }
 
+// Requeued implements [op.Gate]. It records that the process has sent its message back to the
+// broker, which may end an outage.
 func (g gate) Requeued(r op.Requeue) {
 	g.run.locked(func() {
 		// The operations of the next delivery are no retries of an operation that hangs.
@@ -65,8 +77,9 @@ func (g gate) Requeued(r op.Requeue) {
 	})
 }
 
-// actor returns the process whose code has made an operation through a proxy of p. That is
-// another process than p only if Start keeps its connections in a global variable.
+// actor returns the process whose code has made an operation that has come through a proxy of p.
+// That is p itself, unless Start keeps its connections in a global variable; then it is the process
+// that has the turn. The caller holds run.mu.
 func (r *run) actor(p *Process) *Process {
 	if r.isShared && r.turn != nil && p.Phase != idle.Starting && !p.hasEnded() {
 		return r.turn
@@ -74,19 +87,25 @@ func (r *run) actor(p *Process) *Process {
 	return p
 }
 
-// decideAck decides about an acknowledgement that p sends to a broker.
+// decideAck decides what happens to an acknowledgement that process p sends to a broker. The caller
+// holds run.mu.
 func (r *run) decideAck(p *Process, o op.Operation) decision {
 	p.Acknowledges(time.Now())
 	if isRequest := p.work != nil && p.work.Delivery == nil; isRequest && o.Name == op.Acknowledgement {
-		o.Name.Target = "an event" // the plain name belongs to the response to the request
+		// The work began with a request, so the plain name "acknowledgement" is taken by the
+		// response to that request.
+		o.Name.Target = "an event"
 	}
 	return r.admit(p, o)
 }
 
-// decidePublish decides about a publish, and adds its message to the final state if the broker keeps it.
+// decidePublish decides what happens to a publish that has come through a proxy of the given
+// process. When the broker's response comes, the decision adds the message to the final state if
+// the broker has kept it. The caller holds run.mu.
 func (r *run) decidePublish(through *Process, o op.Operation) decision {
 	m := o.Message
-	if r.Ignores(state.TopicPrefix+m.Topic, "") { // such a message may be sent at any time, as metrics are
+	if r.Ignores(state.TopicPrefix+m.Topic, "") {
+		// A message to an ignored topic may be sent at any time, as metrics are.
 		return decision{verdict: op.Pass}
 	}
 	p := r.actor(through)
@@ -104,7 +123,9 @@ func (r *run) decidePublish(through *Process, o op.Operation) decision {
 		}
 		switch key := [2]string{m.Topic, m.ID}; {
 		case response.Outcome == op.Dropped: // the broker does not have the message
-		case m.IsDeduplicated && r.deduplicated[key]: // the replicas of a race have two brokers, which stand for one
+		case m.IsDeduplicated && r.deduplicated[key]:
+			// The broker would drop this duplicate. The engine must do that itself, since the two
+			// processes of a race have separate brokers that stand for one.
 			r.addMessage(p, m.Topic, nil)
 		default:
 			r.deduplicated[key] = r.deduplicated[key] || m.IsDeduplicated
@@ -115,8 +136,10 @@ func (r *run) decidePublish(through *Process, o op.Operation) decision {
 	return d
 }
 
-// decideHTTP decides about a request to a stubbed HTTP API, or about the response to such a request.
-// As with a statement, a program may also make a request as it starts, or while it is idle.
+// decideHTTP decides what happens to a request to a stubbed HTTP API, or to the response to such a
+// request. It adds a write that the API has stored to the final state. A request that a program
+// makes as it starts, or while it is idle, belongs to no message and is not added. The caller holds
+// run.mu.
 func (r *run) decideHTTP(through *Process, o op.Operation) decision {
 	name := op.Name{Verb: o.Name.Verb, Target: o.Name.Target}.String()
 	r.learnSecrets(o.HTTP.Secrets)
@@ -130,7 +153,8 @@ func (r *run) decideHTTP(through *Process, o op.Operation) decision {
 			"the program also sends %s while it is idle, so no two runs end alike. Add to Ignore: %q",
 			name, state.CallPrefix+name))
 	}
-	// The trace shows a request of the start, since its response may keep the program from starting.
+	// The trace shows a request that a program makes as it starts, since the response may keep the
+	// program from starting.
 	if p.work == nil && !request.IsBackground && r.watch.Learner != nil && o.Kind != op.HTTPResponse {
 		r.trace.Operation(p.name, o.Text, "")
 	}
@@ -159,8 +183,9 @@ func (r *run) decideHTTP(through *Process, o op.Operation) decision {
 	return d
 }
 
-// decideStatement decides about anything that is sent to a database. It records the statement's
-// session until the response has come, since the statement may wait for a lock.
+// decideStatement decides what happens to anything that is sent to a database through a proxy of
+// the given process. It records the statement's session until the response has come, so that
+// [run.isBlocked] can ask whether the statement waits for a lock. The caller holds run.mu.
 func (r *run) decideStatement(through *Process, o op.Operation) decision {
 	p := r.actor(through)
 	request := idle.Request{Operation: o}
@@ -195,8 +220,8 @@ func (r *run) decideStatement(through *Process, o op.Operation) decision {
 	return d
 }
 
-// pauseBeforeCommit returns the actions that give the rival of p a turn, after a write of p has
-// run and before that write commits.
+// pauseBeforeCommit returns the actions that give the other process of a race a turn, after a write
+// of process p has run and before that write commits.
 func (r *run) pauseBeforeCommit(p *Process) []action {
 	return []action{
 		cutIf(func() bool { return p.Phase != idle.Working }),

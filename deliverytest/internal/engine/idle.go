@@ -9,9 +9,14 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
-// This file waits for a process. Package idle says what for. Time ends a wait only with a failure.
+// This file waits until a process has done something, or has become idle. Package idle defines what
+// idle means. A wait that runs out of time ends the run with an error, and never counts as a
+// success.
 
-// waitFor calls missing until that names nothing which p has yet to do. [run.await] limits the time.
+// waitFor polls missing until it returns "". Any other text says what process p has yet to do, such
+// as "finish an operation", and appears in the message of a timeout. An error from missing ends the
+// run. waitFor returns errEnded if p ends first. It has no time limit of its own, since [run.await]
+// limits the call in which it runs. The caller must not hold run.mu.
 func (p *Process) waitFor(missing func() (string, error)) error {
 	for delay := time.Millisecond; ; delay = min(2*delay, 2*pollInterval) {
 		what, err := missing()
@@ -28,7 +33,10 @@ func (p *Process) waitFor(missing func() (string, error)) error {
 	}
 }
 
-// awaitIdle returns when p is at rest. quiet, which is called with run.mu held, says how long it must have been silent.
+// awaitIdle blocks until process p is idle: no operation is under way, its polls find nothing, its
+// messages are acknowledged, and it has been silent for the time that quiet returns. quiet is
+// called with run.mu held. If p has got SIGTERM, awaitIdle instead waits for p to exit, and kills p
+// if that takes too long. The caller must not hold run.mu.
 func (p *Process) awaitIdle(quiet func() time.Duration) error {
 	r, brokers := p.run, p.linksTo(isBroker)
 	return p.waitFor(func() (poll string, err error) {
@@ -50,7 +58,9 @@ func (p *Process) awaitIdle(quiet func() time.Duration) error {
 		}
 		isBlocked := p.IsStandby && r.isBlocked(p)
 		r.locked(func() { poll = p.AwaitedPoll(isBlocked, time.Now()) })
-		if poll != "" && wasAcknowledged { // this spares the broker a question
+		if poll != "" && wasAcknowledged {
+			// Nothing has happened since the brokers were last asked, so they need not be asked
+			// again.
 			return poll, nil
 		}
 		for _, l := range brokers {
@@ -70,7 +80,10 @@ func (p *Process) awaitIdle(quiet func() time.Duration) error {
 	})
 }
 
-// hurry lets the time pass that p waits for after a fault, while it has not settled a message on the given brokers.
+// shortenWait ends a long wait of process p after a fault, while p has not acknowledged its
+// message. When [idle.Tracker.Hurry] says so, shortenWait lets the acknowledgement timeout of the
+// given brokers expire, or shifts the stored timestamps so that leases end. The caller must not
+// hold run.mu.
 func (p *Process) shortenWait(brokers ...*link) error {
 	var expire, shift bool
 	p.run.locked(func() { expire, shift = p.Hurry(time.Now()) })
@@ -85,7 +98,9 @@ func (p *Process) shortenWait(brokers ...*link) error {
 	return nil
 }
 
-// hurryCall does so for a function that has not returned, or a request that has no answer.
+// shortenWaitOfCall calls [Process.shortenWait] for the process that has the turn, if that process
+// is in an in-process handler or has not yet responded to a request. Such a process may be retrying
+// until a stored lease ends. The caller must not hold run.mu.
 func (r *run) shortenWaitOfCall() error {
 	r.mu.Lock()
 	p := r.turn
@@ -98,7 +113,9 @@ func (r *run) shortenWaitOfCall() error {
 	return p.shortenWait()
 }
 
-// awaitSettling returns when a program that is ready, in a run that learns, has made the statements of its start. It reports whether p is alive.
+// awaitSettling waits until a program that has just become ready has finished the statements that
+// it makes as it starts, but at most for a quarter of the timeout. It reports whether p is still
+// alive. The run must be learning the program's profile. The caller must not hold run.mu.
 func (p *Process) awaitSettling() bool {
 	r, ready := p.run, time.Now()
 	p.sleepWhile(func() bool {
@@ -107,7 +124,9 @@ func (p *Process) awaitSettling() bool {
 	return !p.is(idle.Ended)
 }
 
-// actsInTime reports whether p, which was found to be at rest, ends or makes a step within the patience of its run.
+// actsInTime watches process p, which was found to be idle. It returns true as soon as p makes
+// another operation or ends, and false once p has been silent for [idle.Watch.Patience]. The caller
+// must not hold run.mu.
 func (p *Process) actsInTime() bool {
 	for p.sleep(pollInterval) {
 		p.run.mu.Lock()
@@ -121,7 +140,8 @@ func (p *Process) actsInTime() bool {
 	return true
 }
 
-// sleepWhile blocks until condition is false, or p has ended. It calls condition with run.mu held.
+// sleepWhile blocks until condition returns false, or process p has ended. It calls condition with
+// run.mu held, so its own caller must not hold run.mu.
 func (p *Process) sleepWhile(condition func() bool) {
 	holds := func() bool {
 		p.run.mu.Lock()

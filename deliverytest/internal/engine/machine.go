@@ -12,12 +12,13 @@ import (
 // A machine provides the sockets, ports and child processes that the runs of one test use.
 // The engine's own tests use a machine that exists only in memory.
 type machine interface {
-	// listen returns a listener on an unused loopback port, for the proxy of one process.
+	// listen returns a listener on an unused loopback port, for the proxy between one process and
+	// one server.
 	listen() (net.Listener, error)
 	// build compiles a program. It compiles each source only once.
 	build(command.Source) (command.Binary, error)
-	// start starts cmd. It calls print for each line of output, and then exited with a
-	// status such as "exit status 1".
+	// start starts cmd. It calls print for each line of the command's output. When the command has
+	// ended, it calls exited with a status such as "exit status 1".
 	start(cmd *exec.Cmd, print func(line string), exited func(status string)) (child, error)
 	// reserve keeps other tests from using a port. It fails if another test has reserved the port.
 	reserve(port int) (reservation, error)
@@ -67,6 +68,8 @@ func (*localMachine) reserve(port int) (reservation, error) {
 
 func (*localMachine) reserveFree() (reservation, error) { return reservationOf(command.ReserveFree()) }
 
+// reservationOf converts the results of [command.Reserve] or [command.ReserveFree] to a
+// reservation.
 func reservationOf(port *command.Port, err error) (reservation, error) {
 	if err != nil {
 		return reservation{}, err

@@ -14,15 +14,21 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/sandbox"
 )
 
-// This file connects the network of a closed command to its process.
+// This file implements the network isolation of a program. It tells package sandbox where each
+// address that a command dials or listens on really leads, and ends the run if a command dials an
+// address that the test has not provided.
 
-// traffic holds what all runs of a test have learned about the addresses of its program.
+// traffic holds what all runs of a test have learned about the network addresses that its program
+// uses. It is safe for concurrent use.
 type traffic struct {
-	// ownPorts holds each port on which it has listened, and notes each line for the log of the test.
-	ownPorts, notes sync.Map
+	// ownPorts has a key for each port on which the program has asked to listen.
+	ownPorts sync.Map
+	// notes has a key for each line that [Test.Notes] returns.
+	notes sync.Map
 }
 
-// Notes returns lines about the addresses that the program has used without a word from the test.
+// Notes returns sorted lines for the test's log. Each line names an address that the program has
+// dialed although the test has not configured it, and says where the connection was led.
 func (t *Test) Notes() (notes []string) {
 	t.traffic.notes.Range(func(note, _ any) bool {
 		notes = append(notes, note.(string))
@@ -32,14 +38,18 @@ func (t *Test) Notes() (notes []string) {
 	return notes
 }
 
-// A host is the [sandbox.Owner] of one command. In production, that has a machine of its own.
+// A sandboxOwner is the [sandbox.Owner] of one command of a program. Each command has its own owner
+// because it would have its own machine in production, so two commands may listen on the same port.
 type sandboxOwner struct {
+	// Process is the process that the command is a part of.
 	*Process
-	// listening holds the port that stands for each of its own. It is guarded by run.mu.
+	// listening maps each port on which the command has asked to listen to the real port that it
+	// has got. It is guarded by run.mu.
 	listening map[int]int
 }
 
-// newNetwork returns the network for c, which p closes when it has ended.
+// newNetwork returns the isolated network for the command c, with the routes of c. The network must
+// be closed when the command has ended.
 func (p *Process) newNetwork(c Command) (*sandbox.Network, error) {
 	h := &sandboxOwner{Process: p, listening: map[int]int{}}
 	policy := &sandbox.Policy{Settings: slices.Concat(c.Env, c.Args), Own: h.resolveOwn, Usual: p.resolveByPort}
@@ -53,6 +63,9 @@ func (p *Process) newNetwork(c Command) (*sandbox.Network, error) {
 	return sandbox.NewNetwork(policy, h)
 }
 
+// route converts one entry of [Command.Routes] to a route of the sandbox, which leads connections
+// for the address from to the address to. It returns an error if either address is not valid. The
+// caller must not hold run.mu.
 func (p *Process) route(from, to string) (route sandbox.Route, err error) {
 	route.From, err = sandbox.Parse(from)
 	if err != nil || to == "" {
@@ -80,7 +93,9 @@ func (p *Process) route(from, to string) (route sandbox.Route, err error) {
 	return route, nil
 }
 
-// standIn returns the address of l, for a client that has meant another server of its kind.
+// standIn returns the address of the proxy of l, for a client that has dialed the address of
+// another server of the same kind. It first tells the proxy that it stands in for that server, if
+// the proxy needs to know.
 func (l *link) standIn() string {
 	if s, ok := l.Client.(op.StandIn); ok {
 		s.StandIn()
@@ -88,7 +103,9 @@ func (l *link) standIn() string {
 	return l.Addr()
 }
 
-// own returns the address of the handler, the proxy or the command that a stands for, or "".
+// resolveOwn returns the real address for a dialed address a that belongs to the test or to the
+// program: a stubbed HTTP API, a proxy of the process, or a port of one of the program's commands.
+// For any other address it returns "". The caller must not hold run.mu.
 func (h *sandboxOwner) resolveOwn(a sandbox.Address) string {
 	for _, name := range []string{a.String(), a.Host} {
 		isServed := func(l *link) bool {
@@ -112,7 +129,10 @@ func (h *sandboxOwner) resolveOwn(a sandbox.Address) string {
 	return ""
 }
 
-// usual returns the address of the run's server that usually has the port of a, or "". A broker must have been asked for in Start.
+// resolveByPort returns the address of the proxy for the backend whose default port is the port of
+// a, such as PostgreSQL for 5432. It returns "" if process p has no such backend. The test's
+// database is attached on demand, but Start must have asked for a broker. The caller must not hold
+// run.mu.
 func (p *Process) resolveByPort(a sandbox.Address) string {
 	if p.run.Database.Port == a.Port {
 		p.Attach(p.run.Database)
@@ -125,7 +145,9 @@ func (p *Process) resolveByPort(a sandbox.Address) string {
 	return found[0].standIn()
 }
 
-// Addr returns the address at which the test reaches a port of the program of p.
+// Addr returns the real address at which the test can connect to the given port of the program in
+// process p. The sandbox moves each port of the program to a free port, so that runs can go in
+// parallel.
 func (p *Process) Addr(port int) string {
 	if port < 1 || port > 65535 {
 		p.Refuse(fmt.Sprintf("the port %d is not valid", port))
@@ -133,7 +155,8 @@ func (p *Process) Addr(port int) string {
 	return command.Address(p.portOf(port))
 }
 
-// portOf returns the port that stands for one of the program. It reserves one if there is none yet.
+// portOf returns the real port to which the given port of the program is moved. It reserves a free
+// port the first time that it is called for a port. The caller must not hold run.mu.
 func (p *Process) portOf(port int) (mapped int) {
 	p.run.locked(func() { mapped = p.portFor[port] })
 	if mapped != 0 {
@@ -146,6 +169,8 @@ func (p *Process) portOf(port int) (mapped int) {
 	return p.portFor[port]
 }
 
+// Listen implements [sandbox.Owner]. It returns the real port on which the command must listen when
+// its code asks for the given port. The port 0 asks for any free port.
 func (h *sandboxOwner) Listen(port int) int {
 	if port == 0 {
 		return h.FreePort()
@@ -159,22 +184,29 @@ func (h *sandboxOwner) Listen(port int) int {
 	earlier := h.listening[port]
 	r.mu.Unlock()
 	switch {
-	case earlier != 0: // it listens there again
+	case earlier != 0:
+		// The command has listened on this port before, and gets the same real port.
 		mapped = earlier
-	case isTaken: // by another command, as when the consumer and the relay both serve their metrics there
+	case isTaken:
+		// Another command has the port, as when the consumer and the relay both serve their metrics
+		// on it.
 		mapped = h.FreePort()
 	}
 	r.locked(func() { h.listening[port] = mapped })
 	return mapped
 }
 
-// Refused ends the run, unless a is for telemetry. A program that is starting may also call itself before it listens, so that waits for its first message.
+// Refused implements [sandbox.Owner]. It is called when the sandbox has refused a connection to the
+// address a, and ends the run unless a is for telemetry. A starting program may dial one of its own
+// ports before it listens there, so a local port that is refused during the start is only recorded.
+// [run.checkRefused] checks that port before the first message.
 func (h *sandboxOwner) Refused(a sandbox.Address, d sandbox.Decision) {
 	r := h.run
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	switch {
-	case h.Phase == idle.Ended && a.Port == r.Database.Port: // it was killed as it dialled, and so has got no proxy
+	case h.Phase == idle.Ended && a.Port == r.Database.Port:
+		// The process was killed while it dialed the database, and so has got no proxy.
 	case d == sandbox.Silence:
 		r.traffic.notes.Store(fmt.Sprintf("%s is taken for telemetry, and is refused", a), true)
 	case !a.IsLocal():
@@ -189,7 +221,9 @@ func (h *sandboxOwner) Refused(a sandbox.Address, d sandbox.Decision) {
 	}
 }
 
-// refusal returns the text for a local port that the program has tried to reach, and that is not its own, or "". The caller holds r.mu.
+// refusedPortText returns the error message for the first local port that the program has dialed in
+// vain, and on which the program itself has never listened. It returns "" if there is no such port.
+// The caller holds run.mu.
 func (r *run) refusedPortText() string {
 	for _, a := range r.refused {
 		if _, isOwn := r.traffic.ownPorts.Load(a.Port); !isOwn {
@@ -199,7 +233,8 @@ func (r *run) refusedPortText() string {
 	return ""
 }
 
-// checkRefused ends the run if there is such a port. The caller holds r.mu.
+// checkRefused ends the run if the program has dialed a local port that belongs neither to the test
+// nor to the program itself. The caller holds run.mu.
 func (r *run) checkRefused() {
 	if text := r.refusedPortText(); text != "" {
 		r.refused = nil

@@ -11,20 +11,30 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
-// This file plays a trial. Before it reports a difference, it makes the further runs that may explain it.
+// This file executes a scenario, and compares its final state with the fault-free run. Before it
+// reports a difference, it makes the further runs that may explain the difference.
 
-// A execution is an outcome, with what it takes to compare it again.
+// An execution is the result of one run of a scenario. It keeps the final state, so that the
+// comparison can be repeated when the test has learned more.
 type execution struct {
+	// Outcome is the part of the result that package judge gets.
 	judge.Outcome
-	got       state.Snapshot
+	// got is the final state of the run.
+	got state.Snapshot
+	// tolerance decides which differences in the final state are tolerated after the faults of the
+	// run.
 	tolerance *judge.Tolerance
-	// fault is as the run has left it, and hasRelayed reports whether the relay of a function has done anything.
-	faults     fault.State
+	// faults says how far each fault had got at the end of the run.
+	faults fault.State
+	// hasRelayed is true if the relay of an in-process test has done anything in the run.
 	hasRelayed bool
-	ended      time.Time
+	// ended is the time at which the run ended.
+	ended time.Time
 }
 
-// execute returns nil if the trial would only repeat another.
+// execute makes one run for a scenario, which takes the given share of the pool's capacity. It
+// returns nil, and makes no run, for an outage that would only repeat the scenario with a single
+// failure, because the service does not use the server again after the first error.
 func (t *Test) execute(scenario *plan.Scenario, share int) *execution {
 	if scenario.Shorter != nil {
 		if shorter := t.executions[scenario.Shorter](); shorter.Err == nil && !shorter.faults.Last().HasLaterOperation {
@@ -33,7 +43,9 @@ func (t *Test) execute(scenario *plan.Scenario, share int) *execution {
 	}
 	e := new(execution)
 	from := t.template
-	if scenario.Script == plan.FirstRequest { // the template has what the first start has stored
+	if scenario.Script == plan.FirstRequest {
+		// The template holds what the first start has stored, so this scenario begins with empty
+		// servers.
 		from = &template{rows: from.rows}
 	}
 	r, err := t.withRun(from, share, func(r *run) (err error) {
@@ -65,7 +77,9 @@ func (t *Test) execute(scenario *plan.Scenario, share int) *execution {
 	return e
 }
 
-// Outcome returns what has come of a trial, or nil if that would only repeat another.
+// Outcome waits for the run of a scenario, or makes that run, and returns how its final state
+// differs from the right states. It may make further runs to rule out harmless differences. It
+// returns nil if the scenario would only repeat another scenario.
 func (t *Test) Outcome(scenario *plan.Scenario) (*judge.Outcome, error) {
 	e := t.executions[scenario]()
 	if e == nil {
@@ -88,7 +102,8 @@ func (t *Test) Outcome(scenario *plan.Scenario) (*judge.Outcome, error) {
 	if scenario.Script == plan.OutOfOrder && differs() {
 		e.tolerance.Inboxes = t.inboxes()
 	}
-	// A value from a coarse clock can be equal in two runs, and differ in a later one. A still later run then shows it.
+	// A value from a coarse clock can be equal in the two fault-free runs, and differ in a later
+	// scenario. A fault-free run that is later still then shows that the value is generated.
 	if differs() && t.comparedAt.Before(e.ended) {
 		if err := t.learn(t.template); err != nil {
 			return nil, err
@@ -107,7 +122,9 @@ func (t *Test) Outcome(scenario *plan.Scenario) (*judge.Outcome, error) {
 	return &e.Outcome, nil
 }
 
-// isReply reports whether message i cannot come before its predecessor: that publishes something, and without it, i has no effect.
+// isReply reports whether message i seems to be a reply to something that the service sends for
+// message i-1, so that message i can never come first. That is so if handling message i-1 publishes
+// something, and message i has no effect without message i-1.
 func (t *Test) isReply(i int) bool {
 	changes := func(from, to state.Snapshot, is func(source string) bool) bool {
 		return slices.ContainsFunc(t.first.diff(from, to), func(d state.Difference) bool { return is(d.Source) })
@@ -119,7 +136,9 @@ func (t *Test) isReply(i int) bool {
 		})
 }
 
-// findInboxes returns the tables that are named like an inbox, and at which the duplicate of the first message stops.
+// findInboxes returns the tables with which the service deduplicates messages. It delivers the
+// first message twice, and returns the tables that are named like an inbox, and after which the
+// second delivery writes and sends nothing.
 func (t *Test) findInboxes() (tables []string) {
 	works := [2]*work{handling(0), handling(0)}
 	r, _ := t.withRun(t.template, t.share, func(r *run) error {
@@ -143,8 +162,10 @@ func (t *Test) findInboxes() (tables []string) {
 	return tables
 }
 
-// reordered returns the topics whose order the fault of a trial changes. A service may also send
-// in a random order, so the trial must show the same again, and further undisturbed runs must not.
+// reordered returns a difference for each topic whose messages are published in another order in
+// the execution e than in the fault-free run. A service may also publish in a random order. A topic
+// therefore counts only if three more runs of the scenario reorder it too, and three more
+// fault-free runs do not.
 func (t *Test) reordered(scenario *plan.Scenario, e *execution) []state.Difference {
 	const repeats = 3
 	compare := func(got state.Snapshot) []state.Difference {

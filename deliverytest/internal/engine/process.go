@@ -13,78 +13,131 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
-// A Handler handles the message with the given index.
+// This file has the type Process, and those of its methods that a user's test calls through the
+// root package to register a relay, a cleanup or a state, or to make an operation without a proxy.
+
+// A Handler gives the service the test's message with the given index. It returns nil if the
+// service has handled the message, or if the message was sent on its way to a program.
 type Handler func(ctx context.Context, message int) error
 
-// A Process is one instance of the service, from its start to its crash or the end of the run. It is a [op.Host].
+// A Process is one instance of the service, from its start to its crash or the end of the run. In
+// an end-to-end test it may consist of several commands. It implements [op.Host].
 type Process struct {
-	run    *run
-	name   string // a letter
-	ctx    context.Context
+	// run is the run that the process belongs to.
+	run *run
+	// name is the letter that stands for the process in the trace: "A" for the first process, and
+	// so on.
+	name string
+	// ctx is the context that the handler and the relay get. It is canceled when the process ends.
+	ctx context.Context
+	// cancel cancels ctx.
 	cancel context.CancelFunc
+	// handle is the handler that Start has returned for this process.
 	handle Handler
-	// letOthersStart ends its exclusive use of Start.
+	// letOthersStart releases the lock that allows only one call of Start at a time in the test
+	// binary. It may be called more than once.
 	letOthersStart func()
 
-	// The fields below are guarded by run.mu.
+	// Tracker holds the phase of the process, and tells when the process is idle. run.mu guards
+	// Tracker and all fields below it.
 	*idle.Tracker
-	// work is what it is doing, or has done last.
-	work     *work
-	relays   []func(context.Context) error
+	// work is what the process is doing, or has done last. It is nil before the first message.
+	work *work
+	// relays holds the functions that were registered with [Process.Relay]. Each makes one round of
+	// a relay.
+	relays []func(context.Context) error
+	// cleanups holds the functions that were registered with [Process.Cleanup], and have not been
+	// called yet.
 	cleanups []func()
-	links    []*link
-	// sessions counts the outstanding requests of each session that has any.
+	// links holds the proxy for each server that the process has attached.
+	links []*link
+	// sessions counts, for each database session of the process, the statements that are waiting
+	// for a response. A session without such statements has no entry.
 	sessions map[op.Session]int
-	// missing is what the run is waiting for it to do.
-	missing     string
+	// missing says what the run is waiting for the process to do, such as "finish an operation". It
+	// goes into the message of a timeout.
+	missing string
+	// hasOperated is true once the process has made an operation for a message, other than an
+	// acknowledgement.
 	hasOperated bool
-	// lostConfirmation reports whether a publish has cost it its connection, and signalled is the time of its SIGTERM, if any.
+	// lostConfirmation is true if a fault has withheld the broker's confirmation of a publish,
+	// which may have cost the process its connection.
 	lostConfirmation bool
-	signalled        time.Time
-	// pendingCrash is set while an operation hangs before the process crashes.
+	// signalled is the time at which the process got SIGTERM, or zero.
+	signalled time.Time
+	// pendingCrash is the operation that hangs until the process is killed, or nil.
 	pendingCrash *pendingCrash
 
-	// Only a program has these. ports holds those on which its commands serve, and
-	// isHeld reports whether one of its routines has had to wait for a race to begin.
+	// commands holds the commands that [Process.Run] has started. It is empty in an in-process
+	// test.
 	commands []child
+	// networks holds the isolated network of each command that runs in a sandbox.
 	networks []*sandbox.Network
+	// reserved holds the ports that are reserved for the program until the process is stopped.
 	reserved []reservation
-	ports    []int
-	isHeld   bool
-	// portFor holds the port that stands for each of the program's, and listeners the first command that has listened on each.
-	portFor   map[int]int
+	// ports holds the ports on which the program's commands take requests, as given in
+	// [Command.Port].
+	ports []int
+	// isHeld is true once a background query of this process, the second of a race, has had to wait
+	// for the process's first turn. The process then counts as started, since it can get no
+	// further.
+	isHeld bool
+	// portFor maps each port that the program's code names to the real port that is used in its
+	// place.
+	portFor map[int]int
+	// listeners maps each port that the program's code names to the first command that has listened
+	// on it.
 	listeners map[int]*sandboxOwner
 }
 
-// A work is a [op.Work] in progress.
+// A work is one delivery of a message, or the rounds of the relay that follow a delivery. It adds
+// the engine's own bookkeeping to an [op.Work].
 type work struct {
+	// Work holds the index of the message, and the operations so far.
 	*op.Work
-	// For a function, hasTried reports whether the present round has published or met a fault, so that
-	// another must follow, and hasReturned whether its call has returned in a live process.
-	hasTried, hasReturned bool
+	// hasTried is true if the current round of an in-process relay has sent something or has met a
+	// fault. Another round must then follow.
+	hasTried bool
+	// hasReturned is true if the in-process handler or relay has returned while its process was
+	// alive. It is set only for a process with a broker, which may still crash at a publish after
+	// the return.
+	hasReturned bool
 
-	// For a program, isGiven reports whether the handler has been called, and refusal is its result.
-	isGiven    bool
+	// isGiven is true once the test has sent the message to a program. A process that takes over
+	// the work after a crash is not sent the message again.
+	isGiven bool
+	// handlerErr is the error that the test's handler has returned when it sent the message to a
+	// program.
 	handlerErr error
-	// hasArrived reports whether the message has reached the broker, or the request the program.
+	// hasArrived is true once the message has reached the broker, or the request is being sent to
+	// the program.
 	hasArrived bool
-	// collected holds the messages of a backlog. While isCollecting is set, a Sender adds to them, and sends nothing.
-	collected    []op.Delivery
+	// collected holds the messages that will wait in the broker as a backlog.
+	collected []op.Delivery
+	// isCollecting is true if [Process.Send] must add its message to collected, and not send it.
 	isCollecting bool
-	// chances counts those that it has had at rest.
+	// extraRounds counts how often [program.settle] has let an idle program go on with this work,
+	// because the state was not right yet.
 	extraRounds int
 }
 
+// handling returns a new work in which the service handles the message with the given index.
 func handling(message int) *work { return &work{Work: op.NewWork(message, false)} }
+
+// relaying returns a new work in which the relay sends what the message with the given index has
+// left in the outbox.
 func relaying(message int) *work { return &work{Work: op.NewWork(message, true)} }
 
+// is reports whether process p is in the given phase. The caller must not hold run.mu.
 func (p *Process) is(phase idle.Phase) bool {
 	p.run.mu.Lock()
 	defer p.run.mu.Unlock()
 	return p.Phase == phase
 }
 
-// end takes all effects from p, as a crash does. The caller holds run.mu.
+// end stops process p at once, as a crash does: it kills the commands, cuts the connections and
+// cancels the context, so that nothing that p does later has any effect. It does not block. The
+// caller holds run.mu.
 func (p *Process) end() {
 	p.Phase = idle.Ended
 	for _, c := range p.commands {
@@ -97,7 +150,8 @@ func (p *Process) end() {
 	p.run.changed.Broadcast()
 }
 
-// terminate tells p to stop. The caller holds run.mu.
+// terminate sends SIGTERM to each command of process p, and records the time. The caller holds
+// run.mu.
 func (p *Process) terminate() {
 	p.signalled = time.Now()
 	for _, c := range p.commands {
@@ -105,10 +159,12 @@ func (p *Process) terminate() {
 	}
 }
 
-// sleep reports whether p is still alive after the given time.
+// sleep waits for the duration d, or until process p ends. It reports whether p is still alive. The
+// caller must not hold run.mu.
 func (p *Process) sleep(d time.Duration) bool { return !closesWithin(p.ctx.Done(), d) }
 
-// Refuse ends the run, since the test is at fault. It does nothing after the end of p.
+// Refuse ends the run with an error that blames the test and not the service, for example for a
+// request that a proxy does not support. It does nothing if process p has already ended.
 func (p *Process) Refuse(why string) {
 	p.run.locked(func() {
 		if p.Phase != idle.Ended {
@@ -117,18 +173,22 @@ func (p *Process) Refuse(why string) {
 	})
 }
 
-// IsWord reports whether text is the same for each entity.
+// IsWord reports whether text, such as a part of a key or of a URL, is a fixed word and not the ID
+// of an entity. It calls [Spec.IsWord].
 func (p *Process) IsWord(text string) bool { return p.run.IsWord(text) }
 
-// Cleanup registers a function to call when p has ended.
+// Cleanup registers a function to call when process p has ended. The functions are called in the
+// reverse order of their registration.
 func (p *Process) Cleanup(f func()) { p.run.locked(func() { p.cleanups = append(p.cleanups, f) }) }
 
-// Relay registers one round of a relay of a function.
+// Relay registers a function that makes one round of an outbox relay in an in-process test. After
+// each message, the engine calls the function until a round does nothing.
 func (p *Process) Relay(round func(context.Context) error) {
 	p.run.locked(func() { p.relays = append(p.relays, round) })
 }
 
-// Publish is a step that adds a message to the result, without a broker.
+// Publish adds a message with the given topic and body to the final state, without a real broker.
+// It counts as an operation, so it returns an error if a fault is injected there.
 func (p *Process) Publish(topic string, body any) error {
 	row, err := state.Message(body)
 	if err != nil {
@@ -144,12 +204,19 @@ func (p *Process) Publish(topic string, body any) error {
 }
 
 var (
+	// errInjected is the error that the code under test gets from an operation that a fault makes
+	// fail.
 	errInjected = errors.New(op.InjectedFailure)
-	errEnded    = errors.New("deliverytest: the process has ended")
-	errorFor    = map[op.Verdict]error{op.Fail: errInjected, op.Cut: errEnded}
+	// errEnded is the error of an operation or a call whose process has crashed or was stopped.
+	errEnded = errors.New("deliverytest: the process has ended")
+	// errorFor maps a verdict to the error that [Process.Wrap] returns for it. Any other verdict
+	// gives no error.
+	errorFor = map[op.Verdict]error{op.Fail: errInjected, op.Cut: errEnded}
 )
 
-// Wrap makes call the step s, for which there is no proxy.
+// Wrap treats call as the operation o, so that faults can be injected into a dependency that has no
+// proxy. A fault before the operation returns an error without calling call. An ambiguous failure
+// returns an error after call has succeeded.
 func (p *Process) Wrap(o op.Operation, call func() error) error {
 	d := p.run.carryOut(func() decision { return p.run.admit(p, o) })
 	if err := errorFor[d.verdict]; err != nil {
@@ -161,14 +228,21 @@ func (p *Process) Wrap(o op.Operation, call func() error) error {
 	return errorFor[d.responseVerdict]
 }
 
-// A sharedState is data of the test that outlasts a crash.
+// A sharedState is a value that the test keeps in memory for a whole run, such as a fake of a
+// payment service. All processes of the run share the value, and it survives their crashes.
 type sharedState struct {
-	once  sync.Once
+	// once makes sure that the value is created only once in a run.
+	once sync.Once
+	// value is what [Process.State] returns.
 	value any
-	read  func() (any, error)
+	// read returns the contents of the value for a snapshot. If read is nil, snapshots leave the
+	// value out.
+	read func() (any, error)
 }
 
-// State returns the value with the given name. The first call in each run creates it, with the function that reads it for the result.
+// State returns the run's shared value with the given name, which survives crashes. The first call
+// in each run calls create. create returns the value, and a function that reads the value's
+// contents for the final state.
 func (p *Process) State(name string, create func() (value any, read func() (any, error))) any {
 	r := p.run
 	r.mu.Lock()

@@ -12,26 +12,42 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
-// A program is the [subject] that runs by itself. The test gives it a message, and waits for its rest.
+// This file has the system under test of an end-to-end test. program_start.go starts its commands,
+// and program_faultfree.go makes its fault-free runs.
+
+// A program is the [system] under test in an end-to-end test. It runs by itself in child processes,
+// so the engine sends it a message and then waits until it is idle.
 type program struct {
+	// run is the run in which the program is tested.
 	*run
-	// isPreparing is set while a command is built or waits for its port, when no time counts. It is guarded by run.mu.
+	// isPreparing is true while a command is being built or waits for its fixed port. No timeout
+	// applies meanwhile. It is guarded by run.mu.
 	isPreparing bool
-	// onlyRelays is set while it gets its chances after its rest, when it has no message in its hands. It is guarded likewise.
+	// onlyRelays is true while [program.settle] lets an idle program go on. The program then has no
+	// message to handle, so a publish after a poll must come from its relay. It is guarded by
+	// run.mu.
 	onlyRelays bool
-	// heldAtStart is the time for which statements have waited for a first request. It is guarded likewise.
+	// heldAtStart is the total time for which [program.awaitRequest] has held back the statements
+	// of the program's start. It is guarded by run.mu.
 	heldAtStart time.Duration
 }
 
-// becomeProgram makes a program with the given habits the subject of r.
+// becomeProgram makes r a run of an end-to-end test, whose program has the given learned profile.
+// The caller holds run.mu, unless no other goroutine uses r yet.
 func (r *run) becomeProgram(profile *idle.Profile) {
-	r.setSystem(&program{run: r}, 20*time.Second, 6) // the test must wait out its backoff
+	// An outage has fewer attempts than in an in-process test, since the test must wait out the
+	// program's real backoff.
+	r.setSystem(&program{run: r}, 20*time.Second, 6)
 	r.watch.Profile = profile
 	r.relay.IsConcurrent = true
 	r.relay.ReadsOutbox = profile.ReadsOutbox()
 	r.relay.Operations = append(r.relay.Operations, profile.BackgroundQueries()...)
 }
 
+// decide classifies a statement or HTTP request of process p, and returns what happens to it. An
+// operation for a message may meet any fault. A background query may only fail. A background query
+// or a statement of the start may also be held back, if the scenario needs that. The caller holds
+// run.mu.
 func (prog *program) decide(p *Process, o op.Operation) (idle.Request, decision) {
 	request := p.Sends(o, time.Now())
 	if request.IsWork {
@@ -56,7 +72,9 @@ func (prog *program) decide(p *Process, o op.Operation) (idle.Request, decision)
 	return request, d
 }
 
-// holdStart returns the actions for a statement that p makes as it starts.
+// holdStart returns the actions for a statement that process p makes as it starts. There are none,
+// unless the scenario slows down the start of a server. For each process but the first, holdStart
+// also adds the statement to the trace. The caller holds run.mu.
 func (prog *program) holdStart(p *Process, o op.Operation) []action {
 	if prog.spawned > 1 {
 		prog.trace.Starts(p.name, o.Text)
@@ -67,32 +85,43 @@ func (prog *program) holdStart(p *Process, o op.Operation) []action {
 	return nil
 }
 
-// holdBackground returns the actions for a background query of p.
+// holdBackground returns the actions that hold back a background query of process p. A relay's poll
+// waits while the scenario lets rows pile up in the outbox. Each background query of the second
+// process of a race waits for that process's first turn. The caller holds run.mu.
 func (prog *program) holdBackground(p *Process, o op.Operation) (actions []action) {
 	if prog.watch.IsRelay(o.Shape) {
 		// The wait has a limit, because a handler may need the relay's connection.
 		isHeldBack := func() bool { return prog.watch.HoldsRelay }
 		actions = append(actions, pollWhile{condition: isHeldBack, limit: prog.watch.Patience()})
 	}
-	// The relay of a race's second process must not take the rows with which the first is to be paused.
+	// The relay of a race's second process must not take the rows with which the first process is
+	// to be paused.
 	awaitsRace := func() bool { return p.IsStandby && p.Phase != idle.Working && !p.hasEnded() }
 	return append(actions, update(func() { p.isHeld = p.isHeld || awaitsRace() }), waitWhile(awaitsRace))
 }
 
-// workFor takes any step for one of the latest work, since a program has no calls.
+// workFor returns the latest work of process p, since the engine cannot see for which message a
+// program makes an operation. If that work has thousands of operations, workFor ends the run and
+// returns nil. The caller holds run.mu.
 func (prog *program) workFor(p *Process, o op.Operation) *work {
-	const maxOperations = 5000 // ends a loop that has no pause
+	// The limit ends a retry loop that has no pause.
+	const maxOperations = 5000
 	if p.work != nil && len(p.work.Operations) >= maxOperations {
 		prog.giveUpLocked(judge.TimedOut,
 			fmt.Sprintf("the program keeps repeating its operations, and has made %d of them", maxOperations))
 		return nil
 	}
-	if prog.onlyRelays && o.Kind == op.Publish && p.work != nil && p.work.HasPolled() { // as the fallback of a direct publish does
+	if prog.onlyRelays && o.Kind == op.Publish && p.work != nil && p.work.HasPolled() {
+		// The relay is publishing. The fault-free run has not shown this publish if the relay only
+		// sends what a handler has failed to publish.
 		prog.relay.Operations = append(slices.Clip(prog.relay.Operations), o)
 	}
 	return p.work
 }
 
+// hang returns the actions that hold back the operation o of process p during a fault. The hang
+// gives code that does not wait for o the time to show its bug, for example by an early
+// acknowledgement. length says what the hang waits for. The caller holds run.mu.
 func (prog *program) hang(p *Process, o op.Operation, length fault.Hang) (actions []action) {
 	watch := &prog.watch
 	patience := watch.Patience()
@@ -100,12 +129,15 @@ func (prog *program) hang(p *Process, o op.Operation, length fault.Hang) (action
 	// First, the operation waits for the next message, if the scenario sends one meanwhile.
 	nextMessage := pollWhile{condition: func() bool { return prog.faults.Last().AwaitsNextMessage }}
 	if length == fault.UntilNextMessage {
-		nextMessage.limit = patience // the next request may itself wait for the operation that hangs
+		// The wait has a limit, because the next request may itself wait for the operation that
+		// hangs.
+		nextMessage.limit = patience
 	}
 	actions = append(actions, nextMessage)
 
-	// An acknowledgement may be for an event that the service itself has published. It waits for
-	// the relay to finish. A duplicate after the crash can then only come from the event's handler.
+	// An acknowledgement may be for an event that the service itself has published. The
+	// acknowledgement then waits for the relay to finish, so that a duplicate after the crash can
+	// only come from the event's handler.
 	if o.Kind == op.Ack && p.work.HasPolled() && watch.HasPoll() {
 		isAtWork := func() bool { return p.IsBusy() || p.AwaitedPoll(false, time.Now()) != "" }
 		actions = append(actions, pollWhile{condition: isAtWork, limit: patience}, update(func() {
@@ -120,7 +152,8 @@ func (prog *program) hang(p *Process, o op.Operation, length fault.Hang) (action
 	}
 	// The time for which the test holds the operation must not count against the program.
 	actions = append(actions, update(func() { watch.Progress = time.Now().Add(duration + patience) }))
-	// If the program is known to acknowledge early, the operation waits for that, however slow the machine is.
+	// If the program is known to acknowledge early, the operation waits for the acknowledgement,
+	// however slow the machine is.
 	if watch.IsUnacknowledged &&
 		slices.Contains(prog.faultFree.Works[p.work.Message].Acks, op.Acknowledgement.First()) {
 		lacksAck := func() bool { return p.work.Counts[op.Acknowledgement] == 0 }
@@ -129,9 +162,13 @@ func (prog *program) hang(p *Process, o op.Operation, length fault.Hang) (action
 	return append(actions, sleep(duration), update(func() { watch.Progress = time.Now() }))
 }
 
+// task adds the start of work w to the trace, and returns a function that sends the message of w to
+// process p and waits until p is idle. The caller holds run.mu.
 func (prog *program) task(p *Process, w *work) func() error {
 	switch {
-	case w.IsRelay && p.IsStandby: // the first process has done that all along
+	case w.IsRelay && p.IsStandby:
+		// Only the second process of a race gets this line, since the relay of the first process
+		// has been running all along.
 		prog.trace.Event(p.name, "runs its relay", "")
 	case !w.IsRelay && !w.isGiven:
 		prog.traceDelivery(p, w.Message)
@@ -139,7 +176,9 @@ func (prog *program) task(p *Process, w *work) func() error {
 	return func() error { return prog.deliverAndWait(p, w) }
 }
 
-// attend gives p the message of w, unless an earlier process has had it, and waits for its rest.
+// deliverAndWait sends the message of work w to process p, unless an earlier process has already
+// got it, and waits until p is idle. It returns the error that the sender of the message has seen.
+// The caller must not hold run.mu.
 func (prog *program) deliverAndWait(p *Process, w *work) error {
 	if !w.IsRelay && !w.isGiven {
 		if err := p.waitFor(func() (string, error) { return p.closedPort(p.ports...), nil }); err != nil {
@@ -147,7 +186,8 @@ func (prog *program) deliverAndWait(p *Process, w *work) error {
 		}
 		prog.locked(func() {
 			prog.checkRefused()
-			w.isGiven, w.hasArrived = true, true // unless the handler then waits for a subscription
+			// Process.Send resets hasArrived while it waits for the program to subscribe.
+			w.isGiven, w.hasArrived = true, true
 			p.Advances(time.Now())
 		})
 		w.handlerErr = prog.recordResponse(p, w, prog.hideError(p.handle(p.ctx, w.Message)))
@@ -155,13 +195,17 @@ func (prog *program) deliverAndWait(p *Process, w *work) error {
 			w.handlerErr = prog.sendDuringFault(p, w.Message+1)
 		}
 	}
-	if err := p.awaitIdle(p.Quiet); err != nil && p.IsStandby { // nobody else reads its broker
+	if err := p.awaitIdle(p.Quiet); err != nil && p.IsStandby {
+		// The second process of a race has its own broker, from which no later process would get
+		// the message again.
 		return err
 	}
 	return w.handlerErr
 }
 
-// closedPort names what a program must do to serve on the given ports, or returns "".
+// closedPort returns "" if the program listens on all the given ports. Otherwise it returns a text
+// for [Process.waitFor] that names the first closed port, such as "accept connections on the port
+// 8080". The caller must not hold run.mu.
 func (p *Process) closedPort(ports ...int) string {
 	isClosed := func(port int) bool { return !p.run.machine.isOpen(p.portOf(port)) }
 	if i := slices.IndexFunc(ports, isClosed); i >= 0 {
@@ -170,7 +214,10 @@ func (p *Process) closedPort(ports ...int) string {
 	return ""
 }
 
-// recordResponse records the result of the handler, and returns what the client has seen.
+// recordResponse records err, the result of sending the message of work w to process p. The
+// successful response to a request counts as its acknowledgement, and so may meet a crash.
+// recordResponse returns what the client has seen: errEnded after such a crash, and otherwise err.
+// The caller must not hold run.mu.
 func (prog *program) recordResponse(p *Process, w *work, err error) error {
 	d := prog.carryOut(func() decision {
 		p.Advances(time.Now())
@@ -189,7 +236,9 @@ func (prog *program) recordResponse(p *Process, w *work, err error) error {
 	return err
 }
 
-// sendDuringFault sends a further message once the step of the fault hangs.
+// sendDuringFault waits until the operation of the scenario's fault hangs, sends the given message
+// to process p, and then lets the hang go on to its end. It returns the error of sending the
+// message. The caller must not hold run.mu.
 func (prog *program) sendDuringFault(p *Process, message int) error {
 	err := p.waitFor(func() (string, error) {
 		prog.mu.Lock()
@@ -210,9 +259,12 @@ func (prog *program) sendDuringFault(p *Process, message int) error {
 	return err
 }
 
-// finish adds nothing to the story, since the answer or acknowledgement was a step. After a crash, the handler has seen that.
+// finish marks process p as idle when its work is done, or ends p if it is the second process of a
+// race. It returns err unchanged. It adds nothing to the trace, which already has the response or
+// the acknowledgement as an operation. The caller holds run.mu.
 func (prog *program) finish(p *Process, _ *work, err error) error {
-	if p.IsStandby { // its relay would go on after the race
+	if p.IsStandby {
+		// The relay of the second process would otherwise go on after the race.
 		p.end()
 	} else if p.Phase != idle.Ended {
 		p.Phase = idle.Idle
@@ -220,11 +272,16 @@ func (prog *program) finish(p *Process, _ *work, err error) error {
 	return err
 }
 
+// mayLease reports whether the program may have a relay, whose leases and backoffs depend on stored
+// timestamps. The caller holds run.mu.
 func (prog *program) mayLease() bool { return prog.watch.MayRelay() }
 
+// awaited returns want, since a program may seem idle before it has reached the right state, even
+// if nothing fails.
 func (prog *program) awaited(want []state.Snapshot) []state.Snapshot { return want }
 
-// restart returns the current process, or starts one that takes over its work.
+// restart returns the current process if it is alive. Otherwise it starts a new process, which
+// takes over the work of the process that has ended. The caller must not hold run.mu.
 func (prog *program) restart() (*Process, error) {
 	if prog.current == nil {
 		return prog.liveProcess(nil)
@@ -232,6 +289,10 @@ func (prog *program) restart() (*Process, error) {
 	return prog.liveProcess(prog.current.work)
 }
 
+// perform lets the program do work w, and waits until the program is idle. Each time that the
+// process ends meanwhile, perform starts another process, as a supervisor would. handlerErr is the
+// error that the sender of the message has seen, and err is the problem that has ended the run. The
+// caller must not hold run.mu.
 func (prog *program) perform(w *work) (handlerErr, err error) {
 	for restarts := 0; restarts <= 2*prog.faults.Attempts; restarts++ {
 		p, err := prog.restart()
@@ -242,15 +303,19 @@ func (prog *program) perform(w *work) (handlerErr, err error) {
 		if err := prog.await(c); err != nil {
 			return nil, err
 		}
-		if !p.is(idle.Ended) { // otherwise the broker delivers again, or the relay goes on
+		// If the process has ended, the loop starts another process. The broker then delivers the
+		// message again, or the relay goes on.
+		if !p.is(idle.Ended) {
 			return c.err, nil
 		}
 	}
 	return nil, prog.giveUp(judge.Exited, "the program exits each time that it is started again")
 }
 
-// settle gives a program at rest its chances to reach one of the results in want: stored
-// times pass, so that leases and backoffs end, and then it may do more from memory.
+// settle gives an idle program more chances to reach one of the states in want. It shifts the
+// stored timestamps, so that leases and backoffs end, and then waits for work that the program has
+// kept in memory. It returns when the state is right, a new dead letter has appeared, or the
+// program stays silent. It does nothing if want is nil. The caller must not hold run.mu.
 func (prog *program) settle(_ int, want []state.Snapshot) error {
 	defer prog.locked(func() { prog.onlyRelays = false })
 	for hasShifted := false; want != nil; {
@@ -296,8 +361,12 @@ func (prog *program) settle(_ int, want []state.Snapshot) error {
 	return nil
 }
 
+// race starts a second process of the program, and lets the current process do first while the
+// second process does second. It then stops the second process, and waits until the first process
+// is idle. See [run.interleave] for mayMiss and the results. The caller must not hold run.mu.
 func (prog *program) race(first, second *work, mayMiss bool) (handlerErrs [2]error, err error) {
-	if _, err := prog.perform(relaying(-1)); err != nil { // if its relay has a leader, that must be the first
+	// The first process runs until it is idle, so that it is the leader if the relays elect one.
+	if _, err := prog.perform(relaying(-1)); err != nil {
 		return handlerErrs, err
 	}
 	b, err := prog.spawn(nil, true)
@@ -307,21 +376,26 @@ func (prog *program) race(first, second *work, mayMiss bool) (handlerErrs [2]err
 	if err == nil {
 		err = prog.stop(b)
 	}
-	if err == nil { // the first may have exited, or may find rows that the second has left
+	if err == nil {
+		// The first process may have exited, or may find rows that the second process has left.
 		handlerErrs[0], err = prog.perform(first)
 	}
 	return handlerErrs, err
 }
 
-// relayWork returns the work for the message itself, since the relay follows by itself.
+// relayWork returns the work of handling the given message, since the relay of a program picks up
+// the message's rows by itself.
 func (prog *program) relayWork(message int) (*work, error) { return handling(message), nil }
 
-// checkTime counts the time without progress, and says what the program has failed to do.
+// checkTime ends the run if the call c has lasted, and the program has made no progress, for longer
+// than the given multiple of the timeout plus the time that its loops need. It returns that
+// problem, which says what the program has failed to do. The caller must not hold run.mu.
 func (prog *program) checkTime(c *call, multiple time.Duration) error {
 	prog.mu.Lock()
 	limit := multiple*prog.watch.Timeout + prog.watch.Slack()
 	p := prog.processes[len(prog.processes)-1]
-	if !p.hasOperated && prog.watch.Learner == nil { // it is known to start, and many start at once
+	if !p.hasOperated && prog.watch.Learner == nil {
+		// The program is known to start, and may only be slow because many runs start at once.
 		limit += 2 * prog.watch.Timeout
 	}
 	if prog.faults.Last().Kind.IsNoticedLate {

@@ -18,25 +18,33 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
-// This file makes the undisturbed runs of a program. They have no result to wait for, so they wait
-// for what the program must at least do, and learn its habits. See [idle.Learner].
+// This file makes the fault-free runs of an end-to-end test. These runs have no known final state
+// to wait for. They wait for what any program must at least do, and learn the program's profile;
+// see [idle.Learner].
 
-// errOutdated ends the runs that rely on a reference which has turned out to be incomplete.
+// errOutdated says that a program has done more work after its fault-free run seemed complete. It
+// ends all runs that rely on that fault-free run, and the test begins again with a better profile.
 var errOutdated = errors.New("the program has gone on working after it seemed to be done")
 
-// exploreProgram is [Test.Explore] for a program. If that does work which the reference has missed, it learns from that and begins again.
+// exploreProgram is [Test.Explore] for an end-to-end test. If the program does late work that the
+// fault-free run has missed, exploreProgram learns to wait for that work and begins again, for at
+// most four attempts.
 func (t *Test) exploreProgram() ([]*plan.Scenario, []string, error) {
 	const maxAttempts = 4
 	for attempt := 1; ; attempt++ {
 		scenarios, notes, err := t.planScenarios(t.makeFaultFreeRunsOfProgram)
 		t.workers.Wait()
-		if err == nil && t.IsPartial && t.fixedPort == 0 { // the time of the other runs is missing
+		if err == nil && t.IsPartial && t.fixedPort == 0 {
+			// No scenarios have run ahead, so the first run has had no time to show late work. It
+			// is watched now.
 			t.first.goesOnWithin(t.first.watch.Timeout / 8)
 		}
 		late := t.outdated.Load()
 		t.outdated = new(atomic.Pointer[run])
 		switch {
-		case late == nil: // from now on, it is too late to begin again
+		case late == nil:
+			// There was no late work. Late work from now on causes no new attempt, and Test.Finish
+			// reports it.
 			if waits := t.profile.String(); waits != "" {
 				notes = slices.Insert(notes, 0, "each run waits for "+waits)
 			}
@@ -51,12 +59,15 @@ func (t *Test) exploreProgram() ([]*plan.Scenario, []string, error) {
 	}
 }
 
-// learnProfile makes r a run that learns.
+// learnProfile makes r learn the profile of its program. If the program works after it seemed idle,
+// r stores itself in r.outdated.
 func (r *run) learnProfile() {
 	r.watch.Learn(time.Now(), func() { r.outdated.CompareAndSwap(nil, r) })
 }
 
-// makeFaultFreeRunsOfProgram sets t.reference and t.habits. The two runs that it needs go at once, if they can.
+// makeFaultFreeRunsOfProgram makes the two fault-free runs of an end-to-end test, in parallel
+// unless the program has a fixed port. It stores the record of the first run in t.faultFreeRun and
+// the learned profile in t.profile, and checks that scenarios can be compared with the first run.
 func (t *Test) makeFaultFreeRunsOfProgram() (err error) {
 	var runs [2]*run
 	var ffs [2]faultFreeRun
@@ -79,7 +90,8 @@ func (t *Test) makeFaultFreeRunsOfProgram() (err error) {
 		if t.fixedPort == 0 {
 			continue
 		}
-		// It cannot stay alive during the other runs, so it is watched now.
+		// A program with a fixed port cannot stay alive during the other runs, so it is watched for
+		// late work now.
 		both.Wait()
 		if errs[i] != nil || i == 0 && r.goesOnWithin(r.watch.Timeout/4) {
 			return r.explain(cmp.Or(errs[i], errOutdated))
@@ -113,7 +125,9 @@ func (t *Test) makeFaultFreeRunsOfProgram() (err error) {
 	return cmp.Or(err, t.checkFaultFreeRun(nil))
 }
 
-// learnProgram makes an undisturbed run that learns. The second one generates other values than the first.
+// learnProgram makes r a fault-free run of a program, and returns its record. The second such run
+// starts a little later and with offset sequences, so that its generated times and IDs differ from
+// the first run's.
 func (r *run) learnProgram(isSecond bool) (ff faultFreeRun, err error) {
 	if isSecond {
 		time.Sleep(idle.Settling / 2)
@@ -128,6 +142,9 @@ func (r *run) learnProgram(isSecond bool) (ff faultFreeRun, err error) {
 	return ff, r.suggestStopAt(cmp.Or(r.err(), err))
 }
 
+// deliverOnce sends each message once to the program, and returns the operations and the snapshots.
+// A run that learns the profile first watches the idle program, to see its background queries. The
+// caller must not hold run.mu.
 func (prog *program) deliverOnce() (ff faultFreeRun, err error) {
 	if l := prog.watch.Learner; l != nil && prog.current.awaitSettling() {
 		prog.locked(func() { l.IsIdle = true })
@@ -154,7 +171,10 @@ func (prog *program) deliverOnce() (ff faultFreeRun, err error) {
 	return ff, err
 }
 
-// handleOnce gives the program the message of w, and returns the result. before is that so far.
+// handleOnce sends the message of work w to the program in a fault-free run, and returns the state
+// when the program is done. before is the state before the message. handleOnce fails if the message
+// fails or becomes a dead letter, or if the program has not connected to the test's database. The
+// caller must not hold run.mu.
 func (prog *program) handleOnce(w *work, before state.Snapshot) (state.Snapshot, error) {
 	p := prog.current
 	name := prog.Method.NameOf(w.Message)
@@ -185,19 +205,26 @@ func (prog *program) handleOnce(w *work, before state.Snapshot) (state.Snapshot,
 	}
 }
 
-// suspicion returns how long to watch a program at rest, whose work w has led from one result to another.
+// lateWorkWindow returns how long to watch an idle program for late work, after work w has changed
+// the state from before to now. It returns 0 unless the change looks incomplete. The caller must
+// not hold run.mu.
 func (prog *program) lateWorkWindow(w *work, before, now state.Snapshot) time.Duration {
 	switch {
-	case len(prog.diff(before, now)) == 0: // it may not have begun
+	case len(prog.diff(before, now)) == 0:
+		// Nothing has changed, so the program may not have begun its work.
 		return prog.watch.Timeout / 4
-	case w.Message == 0 && len(prog.current.linksTo(isBroker)) > 0 && !now.HasMessages(): // a client may be filling a batch, which the next message would join
+	case w.Message == 0 && len(prog.current.linksTo(isBroker)) > 0 && !now.HasMessages():
+		// Nothing is published yet. The broker's client may be filling a batch, which the next
+		// message would join.
 		return idle.ShortPeriod
 	}
 	return 0
 }
 
-// awaitRelay returns an error if the program should publish something or poll an outbox, and has not.
-// A relay with a long period looks the same, so it waits for that first.
+// awaitRelay returns an error if, in the fault-free run ff, the program should have published
+// something or polled its outbox, and has not. A relay with a long period would look the same, so
+// awaitRelay first waits for the whole timeout, and returns errOutdated if the program works
+// meanwhile. The caller must not hold run.mu.
 func (r *run) awaitRelay(ff faultFreeRun) error {
 	final := ff.snapshots[len(ff.snapshots)-1].Without(r.Ignores)
 	handlers, _ := ff.Operations()
@@ -226,7 +253,8 @@ func (r *run) awaitRelay(ff faultFreeRun) error {
 		why, r.current.unusedAddressHint(), r.watch.Timeout)
 }
 
-// goesOnWithin reports whether a run that learns sees late work within the given time.
+// goesOnWithin waits for at most d, and reports whether a run that learns the profile has seen late
+// work, which is work after the program seemed idle. The caller must not hold run.mu.
 func (r *run) goesOnWithin(d time.Duration) bool {
 	for deadline := time.Now().Add(d); r.outdated.Load() == nil; {
 		if !time.Now().Before(deadline) || !r.current.sleep(pollInterval) {
@@ -236,14 +264,17 @@ func (r *run) goesOnWithin(d time.Duration) bool {
 	return true
 }
 
-// findCause watches r until a window has passed without work, and returns the habits that explain its late work.
+// learnFromLateWork keeps watching r, whose program has worked after it seemed idle, until the
+// program has done no work for a while. It returns a profile with which later runs wait for such
+// work. The caller must not hold run.mu.
 func (r *run) learnFromLateWork() *idle.Profile {
 	l := r.watch.Learner
 	var window time.Duration
 	var since time.Time
 	r.locked(func() { window = l.Window(time.Now()) })
 	hasWorked := true
-	for round := 0; window > 0 && hasWorked && round <= len(r.Messages)+1; round++ { // a relay may take one row at a time
+	// A relay may send one row at a time, so there may be a round of late work for each message.
+	for round := 0; window > 0 && hasWorked && round <= len(r.Messages)+1; round++ {
 		r.current.sleep(idle.ShortPeriod)
 		since = time.Now()
 		r.current.sleep(window)
@@ -254,7 +285,8 @@ func (r *run) learnFromLateWork() *idle.Profile {
 	return l.Conclude(window, since)
 }
 
-// explainLateWork returns the error for work that the test could not learn to wait for.
+// explainLateWork returns the error, with the trace of r, for work that the program has done after
+// it seemed idle, and for which the test could not learn to wait. The caller must not hold run.mu.
 func (r *run) explainLateWork() error {
 	var late *idle.LateWork
 	r.locked(func() { late = r.watch.Learner.Late })

@@ -17,20 +17,37 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/sandbox"
 )
 
-// This file starts the commands of a program, and notices their end.
+// This file builds and starts the commands of a program, waits until they are ready, and notices
+// when they exit.
 
-// A Command says how to run a part of a program.
+// A Command says how to run one executable of the program under test. A program may have several
+// commands, such as a consumer and a relay.
 type Command struct {
-	Path       string
-	Args, Env  []string
-	Dir        string
-	Port       int
-	Routes     map[string]string
+	// Path is the directory of a main package to build, or the path of a binary.
+	Path string
+	// Args holds the command-line arguments, without the name of the command.
+	Args []string
+	// Env holds the environment variables, in the form NAME=VALUE. The command inherits none from
+	// the test.
+	Env []string
+	// Dir is the working directory. If it is empty, a command that the test has built runs in the
+	// root of its module.
+	Dir string
+	// Port is the port on which the command takes requests, or 0. The command is ready when this
+	// port is open.
+	Port int
+	// Routes maps an address that the command dials to the address to which the sandbox leads the
+	// connection.
+	Routes map[string]string
+	// BuildFlags holds further flags for go build.
 	BuildFlags []string
-	Open       bool
+	// Open allows a command whose connections the sandbox cannot isolate: a prebuilt binary, or a
+	// program with C code.
+	Open bool
 }
 
-// Run starts a command as a part of p, and returns when it is ready. The first one makes a program the subject.
+// Run builds and starts a command as a part of process p, and returns when the command is ready for
+// messages. It must be called in Start. The first call makes the test an end-to-end test.
 func (p *Process) Run(c Command) error {
 	r := p.run
 	if !p.is(idle.Starting) {
@@ -62,7 +79,9 @@ func (p *Process) Run(c Command) error {
 		}
 		return err
 	}
-	if isLater && c.Port == 0 { // the first command has subscribed or polls already
+	if isLater && c.Port == 0 {
+		// The signs of readiness say nothing about a later command, since the first command already
+		// subscribes or polls. Run waits for a new connection instead.
 		deadline := time.Now().Add(r.watch.Timeout / 4)
 		p.sleepWhile(func() bool { return p.connections() == connections && time.Now().Before(deadline) })
 		p.sleep(idle.ShortPeriod)
@@ -70,7 +89,8 @@ func (p *Process) Run(c Command) error {
 	return p.waitFor(func() (string, error) { return p.missingForStart(c.Port), nil })
 }
 
-// connections counts all that p has made. The caller holds run.mu.
+// connections returns the number of connections that process p has made to all its proxies so far.
+// The caller holds run.mu.
 func (p *Process) connections() (n int) {
 	for _, l := range p.links {
 		n += l.Usage().Total
@@ -78,7 +98,8 @@ func (p *Process) connections() (n int) {
 	return n
 }
 
-// FreePort reserves a port for the program of p.
+// FreePort reserves an unused port for the program until process p is stopped, and returns the
+// port's number. If that fails, it ends the run and returns 0.
 func (p *Process) FreePort() int {
 	port, err := p.run.machine.reserveFree()
 	if err != nil {
@@ -92,7 +113,9 @@ func (p *Process) FreePort() int {
 	return port.port
 }
 
-// prepareCommand builds a command and reserves its port. Both can take any time. Only a closed command has a network.
+// prepareCommand builds the command c and reserves its port, both of which may take long. It
+// returns the command, not yet started, and its isolated network. The network is nil if the command
+// does not run in a sandbox. The caller must not hold run.mu.
 func (p *Process) prepareCommand(c Command) (*exec.Cmd, *sandbox.Network, error) {
 	binary, err := p.build(c)
 	if err == nil {
@@ -103,7 +126,8 @@ func (p *Process) prepareCommand(c Command) (*exec.Cmd, *sandbox.Network, error)
 	}
 	cmd := exec.Command(binary.Path, c.Args...)
 	cmd.Dir = cmp.Or(c.Dir, binary.Root)
-	cmd.Env = append([]string{}, c.Env...) // nil would inherit
+	// With a nil Env, the command would inherit the environment of the test.
+	cmd.Env = append([]string{}, c.Env...)
 	if !binary.IsSandboxed {
 		return cmd, nil, nil
 	}
@@ -114,6 +138,8 @@ func (p *Process) prepareCommand(c Command) (*exec.Cmd, *sandbox.Network, error)
 	return cmd, network, err
 }
 
+// build checks the fields of c, and compiles the command unless its Path names a binary. It tells
+// [Spec.OnBuild] about the result.
 func (p *Process) build(c Command) (binary command.Binary, err error) {
 	if c.Path == "" {
 		return binary, errors.New("the Program has no Path")
@@ -136,7 +162,9 @@ func (p *Process) build(c Command) (binary command.Binary, err error) {
 	return binary, err
 }
 
-// reserveFixed waits until no other test uses a port, unless the test has one from FreePort or Addr.
+// reserveFixed reserves the port with the given number for a command, and waits while another test
+// has that port. It does nothing for the number 0, or for a port that the test has got from
+// [Process.FreePort] or has moved with [Process.Addr]. The caller must not hold run.mu.
 func (p *Process) reserveFixed(number int, binary command.Binary) error {
 	r := p.run
 	r.mu.Lock()
@@ -168,13 +196,16 @@ func (p *Process) reserveFixed(number int, binary command.Binary) error {
 	return nil
 }
 
-// startCommand starts cmd. The caller holds run.mu.
+// startCommand starts cmd as a part of process p, and sends its output to the trace. network is the
+// command's isolated network or nil, and port is the port on which it takes requests or 0. The
+// caller holds run.mu.
 func (p *Process) startCommand(cmd *exec.Cmd, network *sandbox.Network, port int) error {
 	if p.Phase == idle.Ended {
 		return errEnded
 	}
 	for _, l := range p.links {
-		if isBroker(l) && len(p.commands) == 0 { // so far, only the test has connected
+		if isBroker(l) && len(p.commands) == 0 {
+			// No command runs yet, so all connections to the broker are the test's own.
 			l.testConns = l.Usage().Total
 		}
 	}
@@ -194,14 +225,18 @@ func (p *Process) startCommand(cmd *exec.Cmd, network *sandbox.Network, port int
 	return nil
 }
 
-// exited is told that a command of p has ended.
+// exited is called when a command of process p has exited with the given status. After a fault or
+// SIGTERM, the exit counts as a crash of p. Any other exit that the test has not caused ends the
+// run with an error. The caller must not hold run.mu.
 func (p *Process) exited(status string) {
 	r := p.run
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	switch {
-	case p.Phase == idle.Ended: // the test has killed it
-	case r.faults.IsReached(), !p.signalled.IsZero(): // as after log.Fatal; a supervisor would start it again
+	case p.Phase == idle.Ended:
+		// The test has killed the command.
+	case r.faults.IsReached(), !p.signalled.IsZero():
+		// A program may exit after a fault, as with log.Fatal. A supervisor would start it again.
 		r.trace.Event(p.name, "exits with "+status, "")
 		p.end()
 	case p.work == nil && r.trace.HasPrinted("address already in use"):
@@ -213,7 +248,9 @@ func (p *Process) exited(status string) {
 	}
 }
 
-// unready returns what p must do to count as started, or "".
+// missingForStart returns what process p must still do to count as started, as a text for
+// [Process.waitFor], or "" if p is ready. port is the port on which the new command takes requests,
+// or 0. The caller must not hold run.mu.
 func (p *Process) missingForStart(port int) string {
 	r := p.run
 	r.mu.Lock()
@@ -221,11 +258,14 @@ func (p *Process) missingForStart(port int) string {
 	isHeld := p.isHeld
 	r.mu.Unlock()
 	switch {
-	case isHeld, p.IsStandby && r.isBlocked(p): // it can get no further until it has its turn
+	case isHeld, p.IsStandby && r.isBlocked(p):
+		// The second process of a race can get no further until it has its turn.
 		return ""
 	case port != 0:
 		return p.closedPort(port)
-	case learner == nil: // its tables exist, and the statements of its start are known
+	case learner == nil:
+		// There is no need to wait: the program's tables exist, and the profile knows the
+		// statements of its start.
 		return ""
 	case slices.ContainsFunc(p.linksTo(isBroker), func(l *link) bool { return l.consumer.IsSubscribed() }):
 		return ""
@@ -238,10 +278,12 @@ func (p *Process) missingForStart(port int) string {
 	return "open a Port, subscribe to a broker or poll the database twice"
 }
 
-// isUnused reports whether a program has made no connection to an address that it was given. The caller holds run.mu.
+// isUnused reports whether the program has made no connection to the proxy of l. The test's own
+// connections do not count. The caller holds run.mu.
 func isUnused(l *link) bool { return l.Usage().Total == l.testConns }
 
-// unconnected returns a sentence about such addresses, or "".
+// unusedAddressHint returns a sentence for an error message that names each database and broker to
+// which the program has never connected, or "" if there is none. The caller must not hold run.mu.
 func (p *Process) unusedAddressHint() string {
 	var stores, others []string
 	for _, l := range p.linksTo(func(l *link) bool { return len(p.commands) > 0 && isUnused(l) && !l.backend.IsWeb }) {
@@ -258,4 +300,6 @@ func (p *Process) unusedAddressHint() string {
 		strings.Join(append(stores, others...), " and ") + ". " + envAdvice
 }
 
+// envAdvice is a part of each error about a program that has not connected to an address that the
+// test has given it.
 const envAdvice = "Check the names in Env, and whether a file such as .env overrides them"

@@ -8,26 +8,33 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
-// This file interleaves two processes, in the same way each time.
+// This file interleaves the two processes of a race, in the same way each time. Each of the two is
+// the other's rival.
 //
-// Only the process whose turn it is makes steps. The first has it up to the step of the fault.
-// From then on, a process keeps the turn until it cannot go on without the other:
+// Only the process that has the turn makes operations. The first process has the turn up to the
+// operation at which the fault pauses it. From then on, a process keeps the turn until it cannot go
+// on without its rival: it has finished its work, the database says that it waits for a lock, or it
+// has repeated one operation many times, as a process does that polls for a lock.
 //
-//   - it has returned;
-//   - the database says that it waits for a lock;
-//   - it has repeated a step many times, as one does that polls for a lock.
+// These three cases do not depend on how long anything takes. A statement that has waited for a
+// lock resumes during the rival's turn. Each operation therefore first waits until such a statement
+// has finished or is blocked again.
 //
-// These cases do not depend on how long something takes. A statement that has waited for a lock resumes
-// during the other's turn, so each step first waits until that one is done or waits again.
-//
-// A program may also wait in a way that nothing shows, as for a lock on a server in its Routes. So the
-// second one loses its turn if it has got its message, and is then silent for long.
+// A program may also wait in a way that the engine cannot see, as for a lock on a server in its
+// Routes. The second process therefore also loses its turn if it has got its message, and is then
+// silent for long.
 
-// repetitions is the number of times that a process may make one step in a turn.
+// repeatsPerTurn is how often a process in a race may repeat one operation before it loses its
+// turn. A process that repeats an operation so often may be polling for a lock that the other
+// process holds.
 const repeatsPerTurn = 12
 
-// interleave lets a do first and b second, and returns their refusals. If mayMiss is set,
-// a may end without the step of the fault, and b then follows it.
+// interleave runs a race: process a does the work first until the fault pauses it, process b then
+// begins the work second, and the two take turns until both have finished. It returns the errors of
+// the two handlers, and the problem of the run.
+//
+// If a finishes without reaching the fault, the run ends with an error, unless mayMiss is true. In
+// that case b simply does its work after a. The caller must not hold run.mu.
 func (r *run) interleave(a, b *Process, first, second *work, mayMiss bool) (handlerErrs [2]error, err error) {
 	r.locked(func() { r.rivals = []*Process{a, b} })
 	calls := [2]*call{r.begin(a, first)}
@@ -63,7 +70,8 @@ func (r *run) interleave(a, b *Process, first, second *work, mayMiss bool) (hand
 	return handlerErrs, r.err()
 }
 
-// endRace waits for the calls of processes that no longer work.
+// endRace waits for the two calls of a race whose processes have both finished their work, and
+// returns the errors of the calls. The caller must not hold run.mu.
 func (r *run) endRace(calls [2]*call) (handlerErrs [2]error, err error) {
 	for i, c := range calls {
 		if err := r.await(c); err != nil {
@@ -75,7 +83,8 @@ func (r *run) endRace(calls [2]*call) (handlerErrs [2]error, err error) {
 	return handlerErrs, nil
 }
 
-// handOver gives the turn of p to its rival.
+// handOver gives the turn to the other process of the race, if process p still has the turn. why
+// says in the trace what p waits for. The caller must not hold run.mu.
 func (r *run) handOver(p *Process, why string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -85,7 +94,8 @@ func (r *run) handOver(p *Process, why string) {
 	}
 }
 
-// isBlocked reports whether a request of p waits for a lock.
+// isBlocked asks the database whether a statement of process p is waiting for a lock. If the
+// question fails, isBlocked ends the run. The caller must not hold run.mu.
 func (r *run) isBlocked(p *Process) bool {
 	var sessions []op.Session
 	r.locked(func() {
@@ -105,7 +115,8 @@ func (r *run) isBlocked(p *Process) bool {
 	return false
 }
 
-// deleteLock deletes a lock that p holds, on each server of the links that has such locks.
+// deleteLock deletes the named lock, such as a Redis key that process p holds, on each server among
+// links that has such locks. The caller must not hold run.mu.
 func (p *Process) deleteLock(lock string, links []*link) {
 	for _, l := range links {
 		if c, ok := l.Client.(op.Locker); ok {
@@ -116,15 +127,16 @@ func (p *Process) deleteLock(lock string, links []*link) {
 	}
 }
 
-// The callers of the remaining methods hold r.mu.
-
+// giveTurn makes p the process whose operations may go on, and wakes the operations that wait for a
+// turn. The caller holds run.mu.
 func (r *run) giveTurn(p *Process) {
 	r.turn = p
 	r.changed.Broadcast()
 }
 
-// yieldIfSpinning gives the turn of p to its rival after every so many repeats of one operation,
-// since p may be polling for a lock that the rival holds. count is the number of repeats so far.
+// yieldIfSpinning gives the turn of process p to the other process of a race after each
+// repeatsPerTurn repeats of one operation, since p may be polling for a lock that the other process
+// holds. count is how often p has made the operation so far. The caller holds run.mu.
 func (r *run) yieldIfSpinning(p *Process, count int) {
 	rival := r.rivalOf(p)
 	if count%repeatsPerTurn == 0 && r.turn == p && rival != nil && rival.Phase == idle.Working {
@@ -132,7 +144,7 @@ func (r *run) yieldIfSpinning(p *Process, count int) {
 	}
 }
 
-// rivalOf returns nil outside a race.
+// rivalOf returns the process that races with p, or nil outside a race. The caller holds run.mu.
 func (r *run) rivalOf(p *Process) *Process {
 	for _, other := range r.rivals {
 		if other != p {

@@ -17,99 +17,172 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
-// This file starts and ends a run and its processes.
+// This file has the type run, and starts and stops the processes of a run.
 
-// A run is one execution of the service, on servers of its own.
+// A run is one execution of the service, with or without faults, on its own copy of the servers. It
+// lasts through any number of crashes and restarts.
 type run struct {
+	// Spec holds the options of the test.
 	*Spec
-	machine      machine
-	pool         *pool
-	traffic      *traffic
-	seed         state.Seed
+	// machine provides the run's sockets, ports and child processes.
+	machine machine
+	// pool holds the locks and the capacity that the run shares with all other runs of the test
+	// binary.
+	pool *pool
+	// traffic collects the network addresses that the program has used, in all runs of the test.
+	traffic *traffic
+	// seed holds the rows with which the run's stores began. A snapshot lists only what differs
+	// from these rows.
+	seed state.Seed
+	// placeholders knows which values are generated, such as IDs and times, and compares snapshots
+	// without them. All runs of the test share it.
 	placeholders *state.Placeholders
-	faultFree    faultFreeRun
-	outdated     *atomic.Pointer[run]
-	isShared     bool
+	// faultFree is the record of the test's first fault-free run. It is zero until that run has
+	// ended.
+	faultFree faultFreeRun
+	// outdated points to the fault-free run whose program has worked after it seemed idle, or to
+	// nil. All runs that rely on the same fault-free run share it, and end when it is set.
+	outdated *atomic.Pointer[run]
+	// isShared is true if one process may use the connections of another process, as happens if
+	// Start stores them in a global variable.
+	isShared bool
+	// servers holds the databases, brokers and stubbed HTTP APIs that the run has opened.
 	servers
+	// secrets holds the texts that must not appear in the test's output. All runs of the test share
+	// it.
 	secrets *secrets
-	// over is closed once the run has a problem.
+	// over is closed when the run gets a problem, such as a timeout, and so must end.
 	over chan struct{}
 
-	// Only the goroutine of the play uses these. current gets the next message, and parked counts the dead letters so far.
-	current     *Process
+	// current is the process that gets the next message, or nil before the first start. Only the
+	// goroutine of the run's script changes it.
+	current *Process
+	// deadLetters is the number of dead letters at the latest count. Only the goroutine of the
+	// run's script uses it.
 	deadLetters int
-	calls       []*call
-	// isEnough, if set, may end each wait for a call.
+	// calls holds every call of the user's code that the run has launched. Only the goroutine of
+	// the run's script uses it.
+	calls []*call
+	// isVerdictKnown, if it is not nil, is polled while [run.await] waits for a call, and ends that
+	// wait by returning true. A script sets it if the program may never become idle. Only the
+	// goroutine of the run's script uses it.
 	isVerdictKnown func() bool
 
-	mu      sync.Mutex
-	changed sync.Cond // the turn, or the phase of a process
-	// system does not change after the first call of Start.
-	system    system
+	// mu guards the fields below, and the mutable fields of the run's processes.
+	mu sync.Mutex
+	// changed is signaled when the turn passes to another process, or a process ends. Its lock is
+	// mu.
+	changed sync.Cond
+	// system is the kind of code under test: a [function] or a [program]. It does not change after
+	// the first call of Start.
+	system system
+	// processes holds all processes of the run, including the ended ones, in the order of their
+	// creation.
 	processes []*Process
-	// spawned counts those that Start was called for.
+	// spawned counts the processes for which Start was called. The process of Setup is not among
+	// them.
 	spawned int
-	// turn is the process whose steps may go on. In a race, rivals holds both.
-	turn   *Process
+	// turn is the process whose operations may go on. In a race, the operations of the other
+	// process wait.
+	turn *Process
+	// rivals holds the two processes of a race, and is nil outside a race.
 	rivals []*Process
-	// isOpening is set while a server starts, and opened is the end of that. No call is charged for its time.
+	// isOpening is true while a server is being started. No call times out meanwhile.
 	isOpening bool
-	opened    time.Time
-	// hasCrossed reports whether a process has made a step through another.
+	// opened is the time at which the latest server finished starting. The timeout of a call that
+	// was already running is counted from then.
+	opened time.Time
+	// hasCrossed is true once a process has made an operation through a proxy of another process.
+	// That shows that Start keeps its connections in a global variable.
 	hasCrossed bool
-	// hasRelayed reports whether the relay of a function has done anything.
+	// hasRelayed is true once the relay of an in-process test has sent or changed anything.
 	hasRelayed bool
-	clock      state.Clock
-	fixedPort  int
-	faults     fault.State
-	watch      idle.Watch
-	relay      judge.Relay
-	trace      judge.Trace
-	problem    *judge.Problem
-	// refused holds the local ports that the program has tried to reach as it started.
+	// clock records when the run began and how far its stored timestamps were shifted, so that
+	// times in snapshots of different runs can be compared.
+	clock state.Clock
+	// fixedPort is the port that a command has reserved under its own number, because the test has
+	// not moved it to a free port. It is 0 if there is no such port.
+	fixedPort int
+	// faults holds the faults of the run's scenario, and how far each has got.
+	faults fault.State
+	// watch holds the timeout and the learned profile, with which package idle decides when a
+	// process is done.
+	watch idle.Watch
+	// relay holds what is known about the service's outbox relay. Package judge uses it to decide
+	// which duplicates to tolerate.
+	relay judge.Relay
+	// trace lists what has happened in the run, for the report of a failure.
+	trace judge.Trace
+	// problem is the first error that has ended the run early, such as a timeout, or nil.
+	problem *judge.Problem
+	// refused holds the local addresses that the program has dialed in vain as it started. They are
+	// an error unless the program itself listens on them later.
 	refused []sandbox.Address
-	// sentSecrets holds what may be a secret in its requests.
+	// sentSecrets holds the values in the service's HTTP requests that may be secrets, such as
+	// tokens.
 	sentSecrets []string
-	// stoppable holds the topics that a proxy has asked about with [op.Stops].
+	// stoppable holds the topics to which the service has published through a proxy that supports
+	// the option StopAt.
 	stoppable []string
+	// effects holds the part of the final state that is in no database, such as the published
+	// messages.
 	effects
 }
 
-// A system is the code under test: a [function] or a [program].
+// A system is the code under test. It is a [function] in an in-process test, and a [program] in an
+// end-to-end test. The interface holds all that the engine does differently for the two.
 type system interface {
-	// The callers of these methods hold run.mu.
-
-	// decide returns what happens to a statement or an HTTP request of p, and the request as package idle has classified it.
+	// decide returns what happens to a statement or an HTTP request of process p. It also returns
+	// the request's classification: work for a message, a background query, or a part of the start.
+	// The caller holds run.mu.
 	decide(p *Process, o op.Operation) (idle.Request, decision)
-	// workFor returns the work that s belongs to. That is nil if s is no step, or has ended the run.
+	// workFor returns the work that the operation o of process p belongs to. It returns nil if o
+	// belongs to no work, or if o is not allowed and workFor has ended the run. The caller holds
+	// run.mu.
 	workFor(p *Process, o op.Operation) *work
-	// hang returns the actions that hold back o for the given length.
+	// hang returns the actions that hold back the operation o of process p during a fault, for the
+	// given length. The caller holds run.mu.
 	hang(p *Process, o op.Operation, length fault.Hang) []action
-	// task returns the call in which p does w, and finish is told its error. That returns what the broker or the client sees.
+	// task adds the start of work w to the trace, and returns the function that does w in process
+	// p. The caller holds run.mu, but calls the function without it.
 	task(p *Process, w *work) func() error
+	// finish is called when the function from task has returned err for work w in process p. It
+	// returns the error that the broker or the client sees. The caller holds run.mu.
 	finish(p *Process, w *work, err error) error
-	// mayLease reports whether stored times can matter to it.
+	// mayLease reports whether the service may store leases or backoffs, so that a shift of the
+	// stored timestamps is worth a line in the trace. The caller holds run.mu.
 	mayLease() bool
 
-	// The callers of these methods do not.
-
-	// perform does w in the current process. refusal is the error of the call, and err the problem of the run.
+	// perform does work w in the current process, which it starts if needed, and waits until the
+	// work is done. handlerErr is the error of the handler, and err is the problem that has ended
+	// the run. The caller must not hold run.mu.
 	perform(w *work) (handlerErr, err error)
-	// settle lets the work that follows a message end. Unless the result is then one of want, it lets time pass.
+	// settle lets the service finish the work that follows the given message, such as the relay's
+	// publishes. If want is not nil and the state is then none of the states in want, settle shifts
+	// the stored timestamps so that leases and backoffs end, and lets the service go on. The caller
+	// must not hold run.mu.
 	settle(message int, want []state.Snapshot) error
-	// awaited returns want if it may seem done before it has that result although nothing fails, and otherwise nil.
+	// awaited returns the states that settle must wait for after a delivery without faults. That is
+	// want if the service may seem done before it has reached the right state, and otherwise nil.
 	awaited(want []state.Snapshot) []state.Snapshot
-	// race lets two processes do the given works, and returns their refusals. See [run.interleave].
+	// race lets two processes do the given works in turns, and returns the errors of their handlers
+	// and the problem of the run. See [run.interleave] for mayMiss. The caller must not hold
+	// run.mu.
 	race(first, second *work, mayMiss bool) ([2]error, error)
-	// relayWork returns the work in which a relay first meets the rows of a message.
+	// relayWork returns the work in which a relay first reads the outbox rows of the given message.
+	// It may handle the message first, to create these rows. The caller must not hold run.mu.
 	relayWork(message int) (*work, error)
-	// deliverOnce gives each message once to a service that has started.
+	// deliverOnce gives each message once, without faults, to a service that has started. It
+	// returns the operations for each message, and the state after each message. The caller must
+	// not hold run.mu.
 	deliverOnce() (faultFreeRun, error)
-	// checkTime ends the run if c has had the given multiple of its time.
+	// checkTime ends the run, and returns its problem, if the call c has used up the given multiple
+	// of the timeout. The caller must not hold run.mu.
 	checkTime(c *call, multiple time.Duration) error
 }
 
-// newRun returns a run on a copy of a template, or on empty servers if that is nil.
+// newRun returns a run that has no process yet. Its stores are copies of the stores in the template
+// from, or are empty if from is nil. The caller must close the run.
 func (t *Test) newRun(from *template) (*run, error) {
 	r := &run{
 		Spec:         t.Spec,
@@ -151,33 +224,39 @@ func (t *Test) newRun(from *template) (*run, error) {
 	return r, nil
 }
 
-// become sets the subject, and the limits that the test has left to its defaults.
+// setSystem sets the system under test. timeout and attempts are that system's defaults for
+// [Spec.Timeout] and [Spec.Attempts].
 func (r *run) setSystem(s system, timeout time.Duration, attempts int) {
 	r.system = s
 	r.watch.Timeout = cmp.Or(r.Timeout, timeout)
 	r.faults.Attempts = cmp.Or(r.Attempts, attempts)
 }
 
+// locked calls f with r.mu held.
 func (r *run) locked(f func()) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	f()
 }
 
-// lastFault returns the fault that the run's scenario tests.
+// lastFault returns the last fault of the run's scenario, which is the fault that the scenario
+// tests. The caller must not hold run.mu.
 func (r *run) lastFault() fault.Injection {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.faults.Last()
 }
 
-// giveUp ends all processes, and returns the first problem of the run.
+// giveUp ends the run early: it records a problem with the given kind and text, unless the run
+// already has a problem, and ends all processes. It returns the run's first problem. The caller
+// must not hold run.mu.
 func (r *run) giveUp(kind judge.ProblemKind, text string) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.giveUpLocked(kind, text)
 }
 
+// giveUpLocked is [run.giveUp] for a caller that holds run.mu.
 func (r *run) giveUpLocked(kind judge.ProblemKind, text string) error {
 	if r.problem == nil {
 		if kind == judge.TimedOut && r.faults.HasStalled() {
@@ -196,7 +275,8 @@ func (r *run) giveUpLocked(kind judge.ProblemKind, text string) error {
 	return r.problem
 }
 
-// err returns the problem of the run, if it has one.
+// err returns the problem that has ended the run early, or nil. It may be called with or without
+// run.mu.
 func (r *run) err() error {
 	select {
 	case <-r.over:
@@ -206,14 +286,16 @@ func (r *run) err() error {
 	}
 }
 
-// explain returns the report for an error of an undisturbed run.
+// explain returns err, the error of a fault-free run, together with the run's trace. The caller
+// must not hold run.mu.
 func (r *run) explain(err error) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.trace.Explain(err)
 }
 
-// newProcess returns a process that has not started yet.
+// newProcess adds a process to the run, without calling Start. It fails if the run already has a
+// problem. The caller must not hold run.mu.
 func (r *run) newProcess() (*Process, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -228,7 +310,9 @@ func (r *run) newProcess() (*Process, error) {
 	return p, nil
 }
 
-// spawn starts a process. If resumed is not nil, it takes over that work from a program that has ended.
+// spawn adds a process to the run, and calls the user's Start function for it. If resumed is not
+// nil, the process takes over that work from a process of a program that has ended. isStandby is
+// true for the second process of a race between programs. The caller must not hold run.mu.
 func (r *run) spawn(resumed *work, isStandby bool) (*Process, error) {
 	p, err := r.newProcess()
 	if err != nil {
@@ -249,7 +333,9 @@ func (r *run) spawn(resumed *work, isStandby bool) (*Process, error) {
 	err = r.prepare("Start", func() (err error) {
 		p.handle, err = r.Start(p)
 		switch {
-		case resumed != nil && p.is(idle.Ended): // it has met the fault again
+		case resumed != nil && p.is(idle.Ended):
+			// The new process has taken over the work, and has ended because of the same fault.
+			// That is no error of Start.
 			return nil
 		case err == nil && p.handle == nil:
 			return errors.New("it has returned no handler")
@@ -264,7 +350,9 @@ func (r *run) spawn(resumed *work, isStandby bool) (*Process, error) {
 	return p, err
 }
 
-// live returns the current process, or starts one in its place, which then takes over resumed.
+// liveProcess returns the current process if it is alive. Otherwise it cleans up after that process
+// and starts a new current process, which takes over the work resumed unless resumed is nil. The
+// caller must not hold run.mu.
 func (r *run) liveProcess(resumed *work) (p *Process, err error) {
 	if p := r.current; p != nil {
 		if !p.is(idle.Ended) {
@@ -278,7 +366,9 @@ func (r *run) liveProcess(resumed *work) (p *Process, err error) {
 	return r.current, err
 }
 
-// stop ends p, waits until the servers have rolled back its work, and runs its cleanups.
+// stop ends process p, waits until its commands have exited and the servers have rolled back its
+// transactions, releases its ports, and calls its cleanup functions. The caller must not hold
+// run.mu.
 func (r *run) stop(p *Process) error {
 	r.mu.Lock()
 	p.end()
@@ -322,7 +412,8 @@ func (r *run) stop(p *Process) error {
 	return nil
 }
 
-// stopAll ends the run, but keeps its servers and its ports.
+// stopAll stops all processes of the run. The servers and the proxies stay open, so the final state
+// can still be read; [run.close] releases them. The caller must not hold run.mu.
 func (r *run) stopAll() {
 	r.mu.Lock()
 	processes := slices.Clone(r.processes)
@@ -331,10 +422,13 @@ func (r *run) stopAll() {
 		p.end()
 	}
 	r.mu.Unlock()
-	for _, c := range r.calls { // only after a problem is one still running, and Go cannot kill it
+	for _, c := range r.calls {
+		// A call can still be running only after a problem. Go cannot kill a goroutine, so the wait
+		// has a limit.
 		closesWithin(c.done, min(limit, 5*time.Second))
 	}
 	for _, p := range processes {
-		r.stop(p) // the run keeps any problem
+		// The run records any error as its problem.
+		r.stop(p)
 	}
 }

@@ -10,33 +10,43 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/plan"
 )
 
-// This file decides which runs go at once.
+// This file decides how many runs go in parallel, and executes scenarios before their outcomes are
+// asked for.
 
 // The runs of all tests in a test binary share a capacity, which limits their connections. Those of
 // a function mostly wait for the server, which may have more cores or a slow disk. Those of a
 // program mostly wait for its timers, so that many more can go at once.
 const (
-	capacity     = 96
+	// capacity is the number of slots that the runs of all tests in a test binary share. Each run
+	// takes several slots, which limits the number of connections to the servers.
+	capacity = 96
+	// functionRuns is how many runs of in-process tests go at once. Such runs mostly wait for the
+	// database server, which may have more cores than the test or a slow disk.
 	functionRuns = 6
-	programRuns  = 32
+	// programRuns is the most runs of end-to-end tests that go at once. Such runs mostly wait for
+	// the program's timers, so many can go in parallel.
+	programRuns = 32
 )
 
 // A pool holds what the runs of all tests in one test binary share.
 type pool struct {
-	// slots has an element for each part of the capacity that is in use.
+	// slots is a semaphore. It has an element for each slot of the capacity that a run is using.
 	slots chan struct{}
-	// taking is held while a run takes its slots, so that two runs cannot each wait with half of theirs.
+	// taking is held while a run takes its slots, so that two runs cannot block each other with
+	// half of their slots each.
 	taking chanMutex
 	// starting is held during each call of Start. Start may therefore use environment
 	// variables or a global configuration, although runs go in parallel.
 	starting chanMutex
-	// epoch is earlier than any time that a test can have put into its messages.
+	// epoch is the time at which the pool was created. Any time that a test has taken from the
+	// clock for its messages is later.
 	epoch time.Time
 }
 
-// sharedPool is the pool of this test binary.
+// sharedPool is the pool that all tests in this test binary use, apart from the engine's own tests.
 var sharedPool = newPool()
 
+// newPool returns a pool whose slots are all free, and whose epoch is now.
 func newPool() *pool {
 	return &pool{
 		slots:    make(chan struct{}, capacity),
@@ -55,8 +65,9 @@ func newChanMutex() chanMutex { return make(chanMutex, 1) }
 func (m chanMutex) lock()   { m <- struct{}{} }
 func (m chanMutex) unlock() { <-m }
 
-// once returns a function that calls f on its first call, and always returns that result.
-// It is like [sync.OnceValue], but other callers wait for a [chanMutex].
+// once returns a function that calls f on its first call, and returns the result of that call ever
+// after. It is like [sync.OnceValue], but concurrent callers wait for a [chanMutex], so that the
+// fake clock of the engine's tests can advance meanwhile.
 func once(f func() *execution) func() *execution {
 	mu, get := newChanMutex(), sync.OnceValue(f)
 	return func() *execution {
@@ -66,22 +77,28 @@ func once(f func() *execution) func() *execution {
 	}
 }
 
-// A schedule is the part of a test that lets its runs go in parallel.
+// A schedule is the part of a [Test] that executes its scenarios in parallel.
 type schedule struct {
-	// share is the part of the capacity that each run takes.
+	// share is the number of the pool's slots that each run of the test takes.
 	share int
-	// oneRun is held by each run if they must take turns.
+	// oneRun is held during each run if the test's runs must go one at a time, because of a fixed
+	// port or of connections in a global variable.
 	oneRun chanMutex
-	// executions holds a function for each trial, which plays it at most once.
+	// executions holds a function for each scenario. The first call of the function executes the
+	// scenario, and each call returns that result.
 	executions map[*plan.Scenario]func() *execution
-	// workers play trials ahead, until isDone is set.
+	// workers counts the goroutines that execute scenarios before their outcomes are asked for.
 	workers sync.WaitGroup
-	isDone  atomic.Bool
+	// isDone is set when the test is closed. The workers then begin no further scenario.
+	isDone atomic.Bool
 }
 
-// shareFor returns the share of a run whose program needs as many connections as p has had.
+// shareFor returns how many of the pool's slots each run of a program must take, so that parallel
+// runs stay below the database's limit of connections. It assumes that each run needs somewhat more
+// connections than process p has had open at once.
 func shareFor(p *Process) (int, error) {
-	const reserved = 15 // for the test itself, and for others
+	// Some connections are left for the test itself, and for other clients of the server.
+	const reserved = 15
 	share := capacity / programRuns
 	for _, l := range p.linksTo(isStore) {
 		allowed, err := l.server.(op.Store).MaxConnections()
@@ -94,7 +111,9 @@ func shareFor(p *Process) (int, error) {
 	return share, nil
 }
 
-// withRun calls play for a new run that takes the given share, and returns that run when it has ended. It is nil if it could not begin.
+// withRun waits for share slots of the pool, creates a run from the template, calls execute with
+// the run, and closes the run. It returns the closed run, or nil if the run could not be created.
+// The error is the run's problem if it has one, and otherwise the error of execute.
 func (t *Test) withRun(from *template, share int, execute func(*run) error) (*run, error) {
 	if t.isShared || t.fixedPort != 0 {
 		t.oneRun.lock()
@@ -115,7 +134,9 @@ func (t *Test) withRun(from *template, share int, execute func(*run) error) (*ru
 	return r, cmp.Or(r.err(), err) // the problem of a run is the cause of its other errors
 }
 
-// executeAhead starts to make the runs of the trials in parallel, the long ones first.
+// executeAhead fills t.executions, and starts the goroutines that execute the scenarios in
+// parallel, the long scenarios first. If [Spec.IsPartial] is set, it starts no goroutines, and each
+// scenario is executed when its outcome is asked for.
 func (t *Test) executeAhead(scenarios []*plan.Scenario) {
 	t.executions = map[*plan.Scenario]func() *execution{}
 	queue := make(chan func() *execution, len(scenarios))
@@ -141,7 +162,8 @@ func (t *Test) executeAhead(scenarios []*plan.Scenario) {
 	}
 }
 
-// executeAlone plays a trial again when all others have ended, and lets no other test of the binary make a run meanwhile.
+// executeAlone executes a scenario again when the test's other scenarios have ended. It takes the
+// pool's whole capacity, so that no other run of the test binary slows the scenario down.
 func (t *Test) executeAlone(scenario *plan.Scenario) *execution {
 	t.workers.Wait()
 	return t.execute(scenario, capacity)

@@ -10,9 +10,12 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
-// This file plays the part of the broker or the client in each kind of trial.
+// This file has the scripts of most scenarios. A script plays the part of the broker or the client:
+// it decides which message is delivered when, and delivers a message again if it has failed.
 
-// scripts holds the code for each [plan.Play]. It gets the messages of the trial, and returns the results that would be right.
+// scripts holds the function for each [plan.Script]. A function gets a new run and the indexes in
+// [plan.Scenario.Messages], and delivers the messages. It returns the final states that would be
+// right, and the problem of the run.
 var scripts = [...]func(r *run, messages []int) ([]state.Snapshot, error){
 	plan.Duplicate:  (*run).duplicate,
 	plan.Race:       (*run).raceHandlers,
@@ -31,7 +34,8 @@ var scripts = [...]func(r *run, messages []int) ([]state.Snapshot, error){
 	plan.Regroup:      (*run).rebalance,
 }
 
-// replay delivers the messages from one index up to another, and leaves their steps out of the story.
+// replay delivers the messages whose index is at least from and less than to, in order, as the
+// fault-free run did. It leaves their operations out of the trace.
 func (r *run) replay(from, to int) error {
 	r.locked(func() {
 		r.watch.Mode = idle.Replay
@@ -49,10 +53,13 @@ func (r *run) replay(from, to int) error {
 	return nil
 }
 
-// deliver delivers the messages until each is acknowledged. One that fails comes again after the others.
-// want is the right result afterwards, if it is known.
+// deliver delivers the messages with the indexes in queue, as a broker would, until each is
+// acknowledged. A message that fails comes again after the others, and a dead letter is delivered
+// once more. The run ends with a problem if a message keeps failing. want lists the right states
+// afterwards, or is nil if they are not known.
 func (r *run) deliver(want []state.Snapshot, queue ...int) error {
-	const maxDeliveries = 5 // while no other message succeeds
+	// A message gets this many deliveries in a row while no other message succeeds.
+	const maxDeliveries = 5
 	wasDeadLetter := map[int]bool{}
 	for failedRounds := 0; len(queue) > 0; {
 		var again []int
@@ -89,7 +96,8 @@ func (r *run) deliver(want []state.Snapshot, queue ...int) error {
 			return r.giveUp(judge.Unacknowledged, fmt.Sprintf("%s is never acknowledged: %v\n"+
 				"If the service's consume loop acknowledges after this error, the test's Handler must return nil for it",
 				r.Method.NameOf(queue[0]), lastHandlerErr))
-		case failedRounds == maxDeliveries-1: // it may wait for the lease of an earlier delivery to end
+		case failedRounds == maxDeliveries-1:
+			// The handler may be waiting for the lease of an earlier delivery to end.
 			err = r.shiftTimes(aDay)
 		case failedRounds > 1:
 			err = r.shiftTimes(anHour)
@@ -101,7 +109,9 @@ func (r *run) deliver(want []state.Snapshot, queue ...int) error {
 	return nil
 }
 
-// conclude lets the work that follows a message end, and reports whether there is a new dead letter.
+// conclude lets the service finish the work that follows a message, such as the relay's publishes,
+// and reports whether a new dead letter has appeared. want lists the right states, or is nil if
+// they are not known.
 func (r *run) conclude(message int, want []state.Snapshot) (isDeadLetter bool, err error) {
 	if err := r.system.settle(message, want); err != nil {
 		return false, err
@@ -109,7 +119,9 @@ func (r *run) conclude(message int, want []state.Snapshot) (isDeadLetter bool, e
 	return r.hasNewDeadLetter()
 }
 
-// attempt delivers the messages before i as usual, and then i once.
+// attempt delivers the messages before message i as the fault-free run did, and then delivers
+// message i exactly once. handlerErr is the handler's error for message i, and err is the problem
+// of the run.
 func (r *run) attempt(i int) (handlerErr, err error) {
 	if err := r.replay(0, i); err != nil {
 		return nil, err
@@ -117,6 +129,8 @@ func (r *run) attempt(i int) (handlerErr, err error) {
 	return r.system.perform(handling(i))
 }
 
+// duplicate is the script that delivers all messages up to messages[1], and then delivers
+// messages[0] again. The duplicate must change nothing.
 func (r *run) duplicate(messages []int) ([]state.Snapshot, error) {
 	i, last := messages[0], messages[1]
 	if err := r.replay(0, last+1); err != nil {
@@ -125,12 +139,16 @@ func (r *run) duplicate(messages []int) ([]state.Snapshot, error) {
 	return r.faultFree.after(last), r.deliver(r.faultFree.after(last), i)
 }
 
+// raceHandlers is the script in which two processes handle messages[0] and messages[1] at once. A
+// message that fails in the race is delivered again. The final state must be as if the messages had
+// come one after the other.
 func (r *run) raceHandlers(messages []int) ([]state.Snapshot, error) {
 	a, b := messages[0], messages[1]
 	if err := r.replay(0, min(a, b)); err != nil {
 		return nil, err
 	}
-	// Ahead of its predecessor, a may take another path than in the reference. Then there is no such race.
+	// If message a comes ahead of its predecessor, it may take another path than in the fault-free
+	// run, and never reach the pause. That is no error.
 	handlerErrs, err := r.system.race(handling(a), handling(b), a > b)
 	if err != nil {
 		return nil, err
@@ -141,14 +159,18 @@ func (r *run) raceHandlers(messages []int) ([]state.Snapshot, error) {
 	}
 	var again []int
 	for i, message := range messages {
-		if handlerErrs[i] != nil || isDeadLetter { // the loser of a race may fail; which one is the dead letter is not known
+		if handlerErrs[i] != nil || isDeadLetter {
+			// The loser of a race may fail. If there is a dead letter, it may be either message, so
+			// both come again.
 			again = append(again, message)
 		}
 	}
 	return r.faultFree.after(max(a, b)), r.deliver(nil, again...)
 }
 
-// redeliver also checks that the later messages still work. They follow only if the result is right, since they may overwrite a loss.
+// redeliver is the script in which messages[0] meets the fault, and is delivered until it is
+// acknowledged. It then checks that the later messages still work. They are delivered only if the
+// state is right so far, since they could overwrite a wrong result.
 func (r *run) redeliver(messages []int) ([]state.Snapshot, error) {
 	i, last := messages[0], len(r.Messages)-1
 	want := r.faultFree.after(i)
@@ -165,6 +187,9 @@ func (r *run) redeliver(messages []int) ([]state.Snapshot, error) {
 	return r.faultFree.after(last), r.replay(i+1, last+1)
 }
 
+// requestOnce is the script in which the request messages[0] meets the fault, and is not repeated.
+// A request that succeeds must have all its effects. A request that fails must have all its effects
+// or none.
 func (r *run) requestOnce(messages []int) ([]state.Snapshot, error) {
 	i := messages[0]
 	handlerErr, err := r.attempt(i)
@@ -179,7 +204,9 @@ func (r *run) requestOnce(messages []int) ([]state.Snapshot, error) {
 	return want, err
 }
 
-// overtake leaves the next message to [program.attend], which sends it when the step of the fault hangs.
+// nextMessageDuringHang is the script in which an operation for messages[0] hangs while the program
+// gets the next message. The script delivers only messages[0]; [program.deliverAndWait] sends the
+// next message once the operation hangs.
 func (r *run) nextMessageDuringHang(messages []int) ([]state.Snapshot, error) {
 	i := messages[0]
 	handlerErr, err := r.attempt(i)
@@ -187,7 +214,8 @@ func (r *run) nextMessageDuringHang(messages []int) ([]state.Snapshot, error) {
 		return nil, err
 	}
 	want := r.faultFree.after(i + 1)
-	if handlerErr != nil { // it has given up waiting for the step that hangs
+	if handlerErr != nil {
+		// The next request may have failed because it gave up waiting for the operation that hangs.
 		want = append(want, r.faultFree.after(i)...)
 	}
 	if isDeadLetter, err := r.conclude(i, want); err != nil || !isDeadLetter {
@@ -196,6 +224,8 @@ func (r *run) nextMessageDuringHang(messages []int) ([]state.Snapshot, error) {
 	return want, r.deliver(want, i)
 }
 
+// raceRelays is the script in which the relays of two processes run at once on the outbox rows of
+// messages[0].
 func (r *run) raceRelays(messages []int) ([]state.Snapshot, error) {
 	i := messages[0]
 	if err := r.replay(0, i); err != nil {
@@ -211,16 +241,21 @@ func (r *run) raceRelays(messages []int) ([]state.Snapshot, error) {
 	return r.faultFree.after(i), r.system.settle(i, r.faultFree.after(i))
 }
 
+// reorder is the script that delivers the messages in the given order. The final state must be the
+// same as after the usual order.
 func (r *run) reorder(messages []int) ([]state.Snapshot, error) {
 	newest := slices.Max(messages)
 	want := r.faultFree.after(newest)
 	err := r.deliver(nil, messages...)
-	if err == nil && r.system.awaited(want) != nil { // it may have stored a message to try it later
+	if err == nil && r.system.awaited(want) != nil {
+		// A program may have stored an early message, to try it again later.
 		err = r.system.settle(newest, want)
 	}
 	return want, err
 }
 
+// outOfOrder is the script that holds back messages[0] until all later messages up to messages[1]
+// have been handled. The out-of-order message must then change nothing.
 func (r *run) outOfOrder(messages []int) ([]state.Snapshot, error) {
 	late, newest := messages[0], messages[1]
 	if err := r.replay(0, late); err != nil {
@@ -236,7 +271,9 @@ func (r *run) outOfOrder(messages []int) ([]state.Snapshot, error) {
 			waiting = append(waiting, i)
 		}
 	}
-	if len(waiting) > 0 { // the service makes them wait for their predecessor, which is then not late
+	if len(waiting) > 0 {
+		// The service rejects the later messages until their predecessor has come. It thereby
+		// restores the order, and the usual final state is right.
 		return r.faultFree.after(newest), r.deliver(nil, append([]int{late}, waiting...)...)
 	}
 	before, err := r.snapshotUnless(r.system.settle(newest, nil))

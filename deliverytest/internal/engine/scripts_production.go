@@ -14,12 +14,17 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
-// This file has the plays with a backlog, with a first start, or with a broker that changes under an idle program.
+// This file has the scripts for what happens to a service in production: a backlog of messages, a
+// request during the first start, and a broker that restarts or rebalances while the program is
+// idle.
 
-// queueUp lets messages wait in the broker while the program is down, as during a deployment. If isSpoiled is
-// set, the first is made unreadable. It returns their work, which the next process takes over.
+// buildBacklog lets the given messages wait in the broker while the program is down, as during a
+// deployment. If isMalformed is true, the first message gets a malformed body. buildBacklog returns
+// the work for the messages, which the next process takes over.
 //
-// A process must have subscribed first, or the broker would not keep them. Its Sender only collects them.
+// A process must have subscribed first, or the broker would not keep the messages. buildBacklog
+// therefore starts a process, lets the test's handler only collect the messages, stops the process,
+// and then sends them.
 func (r *run) buildBacklog(messages []int, isMalformed bool) (*work, error) {
 	p, err := r.liveProcess(nil)
 	if err != nil {
@@ -39,7 +44,9 @@ func (r *run) buildBacklog(messages []int, isMalformed bool) (*work, error) {
 		}
 		return nil
 	})
-	if err == nil && r.lastFault().Kind.Then == fault.Terminate { // its way to stop may drop its subscription
+	if err == nil && r.lastFault().Kind.Then == fault.Terminate {
+		// The process is stopped with SIGTERM, because its orderly shutdown may delete its
+		// subscription.
 		r.locked(func() {
 			r.trace.Event(p.name, "gets SIGTERM while it is idle", "")
 			p.terminate()
@@ -56,7 +63,8 @@ func (r *run) buildBacklog(messages []int, isMalformed bool) (*work, error) {
 		if i == 0 && isMalformed {
 			d.Body = d.Malformed()
 		}
-		// What the broker has dropped with the process is missing from the result.
+		// If the broker has dropped the subscription with the process, the message is lost, and the
+		// final state shows that.
 		if _, err := d.Try(d.Body); err != nil {
 			return nil, r.giveUp(judge.Misuse, err.Error())
 		}
@@ -70,6 +78,8 @@ func (r *run) buildBacklog(messages []int, isMalformed bool) (*work, error) {
 	return w, nil
 }
 
+// backlog is the script that starts a program while the given messages wait in its broker. The
+// final state must be the fault-free state after the first two messages.
 func (r *run) backlog(messages []int) ([]state.Snapshot, error) {
 	want := r.faultFree.after(1)
 	w, err := r.buildBacklog(messages, false)
@@ -82,22 +92,27 @@ func (r *run) backlog(messages []int) ([]state.Snapshot, error) {
 	if isDeadLetter, err := r.conclude(0, want); err != nil || !isDeadLetter {
 		return want, err
 	}
-	if err := r.deliver(nil, 0, 1); err != nil { // which one is the dead letter is not known
+	// Either message may be the dead letter, so both are delivered again.
+	if err := r.deliver(nil, 0, 1); err != nil {
 		return nil, err
 	}
 	return want, r.system.settle(1, want)
 }
 
-// errEnough ends the wait for a program whose verdict is known, although it is not at rest.
+// errVerdictKnown is what [run.await] returns when it stops waiting for a program that is not idle,
+// because the scenario's verdict is already known.
 var errVerdictKnown = errors.New("the verdict is known")
 
-// differs reports whether the result so far is none of want, or cannot be read.
+// differs reports whether the current state is none of the states in want, apart from tolerated
+// differences. It also returns true if the state cannot be read. The caller must not hold run.mu.
 func (r *run) differs(want []state.Snapshot) bool {
 	got, err := r.snapshot()
 	return err != nil || len(r.differences(want, got)) > 0
 }
 
-// poison ends once the good message has taken effect, since a program may go on trying the other.
+// malformedMessage is the script that starts a program while a malformed message waits in its
+// broker, ahead of a valid message. The script ends as soon as the valid message has taken effect,
+// since a program may retry the malformed message forever.
 func (r *run) malformedMessage(messages []int) ([]state.Snapshot, error) {
 	want := r.faultFree.after(0)
 	w, err := r.buildBacklog(messages, true)
@@ -116,7 +131,8 @@ func (r *run) malformedMessage(messages []int) ([]state.Snapshot, error) {
 	return want, err
 }
 
-// relayBacklog holds back the relay until the handler is done with the messages.
+// relayBacklog is the script that holds back the relay until the given messages have been handled,
+// so that the relay finds the rows of all of them at once.
 func (r *run) relayBacklog(messages []int) ([]state.Snapshot, error) {
 	r.locked(func() {
 		r.watch.HoldsRelay = true
@@ -130,7 +146,9 @@ func (r *run) relayBacklog(messages []int) ([]state.Snapshot, error) {
 		handlerErr, err := r.system.perform(w)
 		if err != nil {
 			return nil, err
-		} else if handlerErr != nil { // it may have waited for the connection of the relay
+		} else if handlerErr != nil {
+			// The handler may have failed because it waited for the connection of the relay that is
+			// held back.
 			want = append(want, r.faultFree.snapshots[i])
 			break
 		}
@@ -148,8 +166,9 @@ func (r *run) relayBacklog(messages []int) ([]state.Snapshot, error) {
 	return want, err
 }
 
-// firstRequest gives a server its first message as soon as the port is open, on a database that only Setup has filled.
-// That has other generated values than the reference, so the play only counts what is sent.
+// firstRequest is the script that sends a server its first request as soon as its port is open, on
+// a database that only Setup has filled. That database has other generated values than the
+// fault-free run, so the script only checks that no outgoing message is missing.
 func (r *run) firstRequest(messages []int) ([]state.Snapshot, error) {
 	if err := r.setUp(); err != nil {
 		return nil, err
@@ -166,18 +185,22 @@ func (r *run) firstRequest(messages []int) ([]state.Snapshot, error) {
 		r.stopAll()
 		got, err = r.snapshot()
 	}
-	if handlerErr != nil { // it may refuse until it is ready
+	if handlerErr != nil {
+		// A server may reject requests until it is ready, so any final state is right.
 		return []state.Snapshot{got}, err
 	}
 	return []state.Snapshot{slices.Concat(got, got.Unsent(want))}, err
 }
 
-// awaitRequest returns the actions that hold back a statement of a server's start for a moment.
-// If the server's port is open by then, the statement also waits until a request has been answered.
-// The caller holds run.mu.
+// awaitRequest returns the actions that hold back a statement of a server's start for a moment. If
+// the server's port is open by then, the statement also waits until the server has responded to a
+// request. That shows whether the server takes requests before it has finished its setup. The
+// caller holds run.mu.
 func (prog *program) awaitRequest(p *Process, o op.Operation) []action {
 	const moment = 100 * time.Millisecond
-	const longest = 3 * idle.ShortPeriod // for all statements together, since the request may need one of them
+	// The limit is for all statements together, since the request may itself need one of the held
+	// statements.
+	const longest = 3 * idle.ShortPeriod
 	if prog.heldAtStart > longest {
 		return nil
 	}
@@ -205,13 +228,16 @@ func (prog *program) awaitRequest(p *Process, o op.Operation) []action {
 	}
 }
 
-// reconnect cuts the connections of an idle program to its brokers.
+// reconnect is the script that restarts the brokers of an idle program, which cuts its connections,
+// and then delivers messages[0].
 //
-// A publish that meets the broken connection has the harm of a failure. A program that does not even try to connect again has one of its own.
+// A publish that meets the broken connection may give the same wrong result as any failed publish.
+// If the program does not even try to connect again, the run ends with the problem [judge.Stalled].
 func (r *run) reconnect(messages []int) ([]state.Snapshot, error) {
 	var interrupted []*link
 	var overdue time.Time
-	// away returns a broker that the process has lost, and has not dialled since.
+	// lostBroker returns the name of a broker whose connection the process has lost, and which it
+	// has not dialed since. It returns "" if there is no such broker.
 	lostBroker := func() string {
 		for _, l := range interrupted {
 			if l.Usage().Refused == 0 && !r.current.is(idle.Ended) && slices.Contains(r.current.linksTo(isBroker), l) {
@@ -220,7 +246,8 @@ func (r *run) reconnect(messages []int) ([]state.Snapshot, error) {
 		}
 		return ""
 	}
-	// A relay that keeps failing on its old connection seems to make progress.
+	// A relay that keeps failing on its old connection seems to make progress, so the usual timeout
+	// would not end the run.
 	r.isVerdictKnown = func() bool {
 		return lostBroker() != "" && time.Now().After(overdue) && r.differs(r.faultFree.after(messages[0]))
 	}
@@ -240,7 +267,9 @@ func (r *run) reconnect(messages []int) ([]state.Snapshot, error) {
 		want = r.faultFree.after(messages[0])
 	case err != nil, !r.differs(want):
 		return want, err
-	default: // no usual backoff is near this
+	default:
+		// The state is wrong. The program gets more time to connect again than any usual backoff
+		// needs.
 		overdue = time.Now().Add(r.watch.Timeout * 3 / 5)
 	}
 	for name := lostBroker(); name != ""; name = lostBroker() {
@@ -252,7 +281,8 @@ func (r *run) reconnect(messages []int) ([]state.Snapshot, error) {
 	return want, r.err()
 }
 
-// regroup lets the group of an idle program rebalance.
+// rebalance is the script that makes the consumer group of an idle program rebalance, and then
+// delivers messages[0].
 func (r *run) rebalance(messages []int) ([]state.Snapshot, error) {
 	return r.afterChange(messages[0], func(l *link) (string, error) {
 		if c, ok := l.Client.(op.Rebalancer); ok {
@@ -263,7 +293,9 @@ func (r *run) rebalance(messages []int) ([]state.Snapshot, error) {
 	})
 }
 
-// afterChange delivers the messages before i as usual, makes a change to each broker, and then delivers i. change returns a line for the story.
+// afterChange delivers the messages before message i as the fault-free run did, calls change for
+// each broker of the program, and then delivers message i. change injects a fault into the broker,
+// and returns a line for the trace or "". afterChange returns the final states that would be right.
 func (r *run) afterChange(i int, change func(*link) (string, error)) ([]state.Snapshot, error) {
 	if err := r.replay(0, i); err != nil {
 		return nil, err
@@ -281,7 +313,8 @@ func (r *run) afterChange(i int, change func(*link) (string, error)) ([]state.Sn
 	if r.faultFree.Works[i].Delivery != nil {
 		return want, r.deliver(want, i)
 	}
-	// A server may refuse requests until it has connected again, and its client then repeats them.
+	// A server may reject requests until it has connected to its broker again, and its client then
+	// repeats them.
 	for deadline := time.Now().Add(2 * r.watch.Timeout); ; time.Sleep(idle.ShortPeriod) {
 		handlerErr, err := r.system.perform(handling(i))
 		got, err := r.snapshotUnless(err)

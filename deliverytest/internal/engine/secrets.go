@@ -11,15 +11,20 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
-// This file keeps secrets out of the output of a test, and out of its recorded file.
+// This file keeps secrets, such as passwords and tokens, out of a test's output and out of its
+// golden file.
 
-// secrets is a set of them. It is safe for concurrent use.
+// secrets is a set of texts that must not be shown, such as passwords and tokens. It is safe for
+// concurrent use.
 type secrets struct {
+	// mu guards forms.
 	mu sync.Mutex
-	// forms holds each, also as it is in a URL and in JSON. The longest come first.
+	// forms holds each secret as it is, and as it is escaped in a URL and in JSON. The longest
+	// forms come first, so that a secret that contains another secret is hidden as a whole.
 	forms []string
 }
 
+// add adds a secret to the set, together with its escaped forms. It ignores the empty string.
 func (s *secrets) add(text string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -38,6 +43,7 @@ func (s *secrets) add(text string) {
 	slices.SortStableFunc(s.forms, func(a, b string) int { return len(b) - len(a) })
 }
 
+// hide returns text with each secret of the set replaced by [state.Hidden].
 func (s *secrets) hide(text string) string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -47,7 +53,8 @@ func (s *secrets) hide(text string) string {
 	return text
 }
 
-// Hide returns a report without the secrets, or the starts of those that it has cut short.
+// Hide returns a report with each known secret replaced by [state.Hidden]. It also replaces the
+// beginning of a secret that the report has cut short with "...".
 func (t *Test) Hide(report string) string {
 	report = t.secrets.hide(report)
 	t.secrets.mu.Lock()
@@ -60,7 +67,9 @@ func (t *Test) Hide(report string) string {
 	return report
 }
 
-// hide returns what the code under test has printed or returned, without the known secrets, and without what looks like one.
+// hide returns a text that the code under test has printed or returned, with its secrets replaced.
+// It replaces [Spec.Password], the secrets seen in HTTP requests, and anything else that looks like
+// a secret.
 func (r *run) hide(text string) string {
 	var local secrets
 	local.add(r.Password)
@@ -72,7 +81,8 @@ func (r *run) hide(text string) string {
 	return r.secrets.hide(local.hide(text))
 }
 
-// hidden is [run.hide] for an error.
+// hideError returns err if its message has no secrets. Otherwise it returns a new error, whose
+// message has the secrets replaced as by [run.hide].
 func (r *run) hideError(err error) error {
 	if err == nil {
 		return nil
@@ -83,11 +93,15 @@ func (r *run) hideError(err error) error {
 	return err
 }
 
+// mayBeSecret reports whether text is long enough to be a secret, and occurs neither in the test's
+// messages nor in the rows with which the run began.
 func (r *run) mayBeSecret(text string) bool {
 	return len(text) >= state.ShortestSecret && !state.IsKnown(text, r.Messages, r.seed)
 }
 
-// learnSecrets is told those that a request may have. The caller holds r.mu.
+// learnSecrets records those of the candidates that may be secrets, so that all later output hides
+// them. The candidates are values from an HTTP request of the service, such as a token in a header.
+// The caller holds run.mu.
 func (r *run) learnSecrets(candidates []string) {
 	for _, text := range candidates {
 		if !slices.Contains(r.sentSecrets, text) && r.mayBeSecret(text) {
@@ -97,7 +111,9 @@ func (r *run) learnSecrets(candidates []string) {
 	}
 }
 
-// unknownSecrets returns those of the requests of r, apart from the IDs that it has stored.
+// unknownSecrets returns the possible secrets from the HTTP requests of r, for hiding in the golden
+// file. It leaves out the values that the service has also stored in its database, since these are
+// IDs. The caller must not hold run.mu.
 func (r *run) unknownSecrets() *secrets {
 	var sent []string
 	r.locked(func() { sent = r.sentSecrets })
@@ -105,7 +121,8 @@ func (r *run) unknownSecrets() *secrets {
 	if len(sent) == 0 {
 		return unknown
 	}
-	rows, _ := r.rows() // without them, all are hidden
+	// If the rows cannot be read, all possible secrets are hidden.
+	rows, _ := r.rows()
 	for _, text := range sent {
 		if !state.IsKnown(text, nil, rows) {
 			unknown.add(text)

@@ -13,48 +13,68 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
-// This file gives a run its servers, and reads its result from them.
+// This file opens the servers of a run, connects processes to them through proxies, and reads
+// snapshots of the run's state.
 
-// servers holds those of a run. Its mutex is never taken while run.mu is held, since a server may take long to open.
+// servers holds the databases, brokers and stubbed HTTP APIs that one run has opened.
 type servers struct {
+	// opening guards open. It is held while a server starts, which may take long, and so must never
+	// be locked while run.mu is held.
 	opening sync.Mutex
-	open    map[serverKey]op.Server
+	// open holds each server that the run has opened or has copied from the template.
+	open map[serverKey]op.Server
 }
 
 // A serverKey identifies a server of a run.
 //
-// The second process of a race shares only the stores. So the test decides which replica
-// gets a message, as a rebalance or a timeout may, without forcing either on a real broker.
+// The second process of a race between programs shares only the stores with the first process, and
+// gets its own brokers. The test thereby decides which replica gets a message, as a rebalance or a
+// timeout would, without forcing either on a real broker.
 type serverKey struct {
-	backend   *op.Backend
+	// backend is the kind of server, such as PostgreSQL or Kafka.
+	backend *op.Backend
+	// isStandby is true for a server that only the second process of a race uses. It is never true
+	// for a store.
 	isStandby bool
 }
 
-// A link connects a process to a server.
+// A link is the proxy through which one process connects to one server.
 type link struct {
+	// Link accepts the process's connections, and can cut them.
 	*op.Link
+	// backend is the kind of server behind the proxy, such as PostgreSQL or Kafka.
 	backend *op.Backend
-	server  op.Server
-	// consumer is set for a broker, and own then counts the connections that the test has made in Start.
-	consumer  op.Consumer
+	// server is the run's server behind the proxy.
+	server op.Server
+	// consumer tells which messages the process has not acknowledged. It is nil unless the server
+	// is a broker.
+	consumer op.Consumer
+	// testConns is the number of connections to a broker that the test itself has made in Start,
+	// before the program's first command. It is 0 for other servers.
 	testConns int
 }
 
+// isBroker reports whether l leads to a message broker.
 func isBroker(l *link) bool { return l.consumer != nil }
 
+// isStore reports whether l leads to a store, which is a server whose data is a part of the final
+// state, such as a database.
 func isStore(l *link) bool {
 	_, ok := l.server.(op.Store)
 	return ok
 }
 
-// linksTo returns the links of p that is selects.
+// linksTo returns the links of process p for which is returns true. It calls is with run.mu held,
+// so its own caller must not hold run.mu.
 func (p *Process) linksTo(is func(*link) bool) []*link {
 	p.run.mu.Lock()
 	defer p.run.mu.Unlock()
 	return slices.DeleteFunc(slices.Clone(p.links), func(l *link) bool { return !is(l) })
 }
 
-// Attach returns the proxy of p for a product, and its address. If there is none, it ends the run and returns nil.
+// Attach returns the proxy through which process p connects to a backend, and the proxy's address.
+// It starts the server and the proxy on first use. If that fails, Attach ends the run, and returns
+// nil and an address on which nothing listens.
 func (p *Process) Attach(backend *op.Backend) (op.Client, string) {
 	l, err := p.link(backend)
 	if err != nil {
@@ -64,6 +84,9 @@ func (p *Process) Attach(backend *op.Backend) (op.Client, string) {
 	return l.Client, l.Addr()
 }
 
+// link returns the link from process p to the run's server for a backend. It opens the server and
+// starts the proxy if they do not exist yet. A link to anything but a store can only be created
+// during Start. The caller must not hold run.mu.
 func (p *Process) link(backend *op.Backend) (_ *link, err error) {
 	r := p.run
 	r.opening.Lock()
@@ -110,7 +133,9 @@ func (p *Process) link(backend *op.Backend) (_ *link, err error) {
 	return l, nil
 }
 
-// Send passes a message of the test to a program, through a broker.
+// Send passes one of the test's messages to a program, through a broker. It first waits until the
+// program is able to receive the message, for example until it has subscribed. While the run is
+// building a backlog, Send only collects the message.
 func (p *Process) Send(d op.Delivery) error {
 	r := p.run
 	r.mu.Lock()
@@ -139,12 +164,15 @@ func (p *Process) Send(d op.Delivery) error {
 	return err
 }
 
+// all returns a copy of the map of open servers. The caller must not hold run.mu.
 func (s *servers) all() map[serverKey]op.Server {
 	s.opening.Lock()
 	defer s.opening.Unlock()
 	return maps.Clone(s.open)
 }
 
+// stores returns the open servers that hold data, such as databases, by their backend. The caller
+// must not hold run.mu.
 func (s *servers) stores() map[*op.Backend]op.Store {
 	stores := map[*op.Backend]op.Store{}
 	for key, server := range s.all() {
@@ -155,7 +183,8 @@ func (s *servers) stores() map[*op.Backend]op.Store {
 	return stores
 }
 
-// eachStore calls f for each store, until it fails.
+// eachStore calls f for each open store, and stops at the first error, which it returns. The caller
+// must not hold run.mu.
 func (s *servers) eachStore(f func(op.Store) error) error {
 	for _, store := range s.stores() {
 		if err := f(store); err != nil {
@@ -165,6 +194,7 @@ func (s *servers) eachStore(f func(op.Store) error) error {
 	return nil
 }
 
+// rows returns the current rows of all open stores, by table. The caller must not hold run.mu.
 func (s *servers) rows() (map[string][]string, error) {
 	all := map[string][]string{}
 	return all, s.eachStore(func(store op.Store) error {
@@ -174,10 +204,11 @@ func (s *servers) rows() (map[string][]string, error) {
 	})
 }
 
-// close releases all that the run holds.
+// close stops all processes of the run, and closes its proxies and servers. An error becomes the
+// run's problem. The caller must not hold run.mu.
 func (r *run) close() {
 	r.stopAll()
-	open := r.all() // no process can attach any longer
+	open := r.all() // all processes have ended, so no further server can be opened
 	for _, p := range r.processes {
 		for _, l := range p.links {
 			l.Close()
@@ -190,13 +221,19 @@ func (r *run) close() {
 	}
 }
 
-// These are odd, so that no wrong time becomes right when it is moved by one.
+// anHour and aDay are the amounts by which [run.shiftTimes] moves stored timestamps. They are not
+// round, so that a shift cannot turn a wrong time into the right time by accident.
 const (
+	// anHour is the usual shift of stored timestamps, a little over an hour. It ends most leases
+	// and backoffs.
 	anHour = time.Hour + 7*time.Minute + 13*time.Second
-	aDay   = 24*time.Hour + 19*time.Minute + 37*time.Second
+	// aDay is the shift of stored timestamps, a little over a day, for a lease that has outlasted
+	// the shift by anHour.
+	aDay = 24*time.Hour + 19*time.Minute + 37*time.Second
 )
 
-// shiftTimes lets time pass in the stores.
+// shiftTimes moves the timestamps in all stores into the past, as if the given time had passed, so
+// that stored leases and backoffs end. by must be anHour or aDay. The caller must not hold run.mu.
 func (r *run) shiftTimes(by time.Duration) error {
 	r.locked(func() {
 		r.clock.Shifts = append(slices.Clip(r.clock.Shifts), by)
@@ -209,7 +246,10 @@ func (r *run) shiftTimes(by time.Duration) error {
 	return r.eachStore(func(s op.Store) error { return s.ShiftTimes(by, fixed) })
 }
 
-// mayHoldLongLease reports whether a day may free a row that a relay has left. In any other case, it would only set off the service's daily work.
+// mayHoldLongLease reports whether shifting the stored timestamps by a day may remove one of the
+// differences. That is so if the fault has hit the relay, a row in one of the relay's tables is
+// wrong, and no day has passed yet. In any other case the shift would only set off the service's
+// daily jobs. The caller must not hold run.mu.
 func (r *run) mayHoldLongLease(differences []state.Difference) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -219,16 +259,22 @@ func (r *run) mayHoldLongLease(differences []state.Difference) bool {
 		})
 }
 
-// effects holds the part of a result that is in no store.
+// effects holds the part of a run's final state that is in no store: published messages, HTTP
+// requests, and the values of [Process.State].
 type effects struct {
+	// published holds the messages that the service has published and a broker has kept, in order.
 	published state.Snapshot
-	requests  []state.Request
-	// deduplicated holds the topics and IDs of the messages that a broker would not take again.
+	// requests holds the writing requests that have taken effect at a stubbed HTTP API.
+	requests []state.Request
+	// deduplicated is true for the topic and the ID of each published message whose duplicates the
+	// broker would drop.
 	deduplicated map[[2]string]bool
-	states       map[string]*sharedState
+	// states holds the values that [Process.State] has created, by name.
+	states map[string]*sharedState
 }
 
-// addMessage records that p has published something. The caller holds r.mu.
+// addMessage records that process p has published to a topic, and adds row to the final state as
+// the message. row is nil for a duplicate that the broker drops. The caller holds run.mu.
 func (r *run) addMessage(p *Process, topic string, row state.Row) {
 	r.relay.HasRivalPublished = r.relay.HasRivalPublished || p.IsStandby
 	if row != nil {
@@ -236,7 +282,9 @@ func (r *run) addMessage(p *Process, topic string, row state.Row) {
 	}
 }
 
-// snapshot returns the result so far.
+// snapshot returns the current state of the run: the changed rows, the published messages, the HTTP
+// requests that have taken effect, and the values of [Process.State]. If the run has a problem,
+// snapshot returns that as its error. The caller must not hold run.mu.
 func (r *run) snapshot() (state.Snapshot, error) {
 	rows, err := r.rows()
 	if err != nil {
@@ -270,6 +318,8 @@ func (r *run) snapshot() (state.Snapshot, error) {
 	return all.Exposed(slices.Concat(r.Ignore, r.DeadLetters)).At(clock), r.err()
 }
 
+// snapshotUnless returns err if it is not nil, and otherwise the results of [run.snapshot]. The
+// caller must not hold run.mu.
 func (r *run) snapshotUnless(err error) (state.Snapshot, error) {
 	if err != nil {
 		return nil, err
@@ -277,11 +327,15 @@ func (r *run) snapshotUnless(err error) (state.Snapshot, error) {
 	return r.snapshot()
 }
 
-// diff returns what keeps got from being want, apart from what the test ignores.
+// diff returns the differences between the snapshots want and got, apart from generated values and
+// from what the option Ignore lists. Unlike [run.differences], it tolerates nothing because of a
+// fault.
 func (r *run) diff(want, got state.Snapshot) []state.Difference {
 	return r.placeholders.Diff(want.Without(r.Ignores), got.Without(r.Ignores))
 }
 
+// tolerance returns what package judge must know about the run so far, to decide which differences
+// in the final state to tolerate. The caller must not hold run.mu.
 func (r *run) tolerance() *judge.Tolerance {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -296,12 +350,16 @@ func (r *run) tolerance() *judge.Tolerance {
 	}
 }
 
-// differences returns what keeps got from being one of want, apart from what the fault allows.
+// differences returns the differences between the snapshot got and the nearest of the states in
+// want, apart from the differences that are tolerated after the run's faults. The caller must not
+// hold run.mu.
 func (r *run) differences(want []state.Snapshot, got state.Snapshot) []state.Difference {
 	differences, _ := r.tolerance().Differences(r.placeholders.Diff, want, got)
 	return differences
 }
 
+// countDeadLetters returns the number of dead letters, both in the brokers' own queues and in the
+// tables and topics that the option DeadLetters lists. The caller must not hold run.mu.
 func (r *run) countDeadLetters() (total int, err error) {
 	for key, server := range r.all() {
 		if counter, ok := server.(op.DeadLetterCounter); ok {
@@ -319,6 +377,8 @@ func (r *run) countDeadLetters() (total int, err error) {
 	return total + now.Count(r.DeadLetters), err
 }
 
+// hasNewDeadLetter counts the dead letters, and reports whether there are more than at its previous
+// call. The caller must not hold run.mu.
 func (r *run) hasNewDeadLetter() (bool, error) {
 	before := r.deadLetters
 	var err error

@@ -12,13 +12,17 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
-// This file limits a test to one flow, which ends at the topics in StopAt.
+// This file implements the option StopAt, which limits a test to one flow of messages: a message
+// that the service publishes to a listed topic does not reach the service's own consumers.
 
-// maxTopics limits a list in an error, since a topic may be named after an entity.
+// maxTopics is the most topics that an error message lists. A service may have very many topics,
+// for example one for each customer.
 const maxTopics = 10
 
 var _ op.Stopper = gate{}
 
+// StopsAt implements [op.Stopper]. It reports whether a pattern in StopAt matches the topic, and
+// records the topic so that [run.checkStopAt] can find patterns that match nothing.
 func (g gate) StopsAt(topic string) bool {
 	r := g.run
 	r.locked(func() {
@@ -29,12 +33,14 @@ func (g gate) StopsAt(topic string) bool {
 	return selects(r.StopAt, topic)
 }
 
-// selects reports whether one of the patterns matches a topic.
+// selects reports whether one of the patterns, such as "publish:orders.*", matches a topic.
 func selects(patterns []string, topic string) bool {
 	return state.Patterns(patterns)(state.TopicPrefix+topic, "")
 }
 
-// checkStopAt returns an error if a pattern has stopped nothing in r, which is undisturbed.
+// checkStopAt returns an error if a pattern in StopAt has matched no publish in r, which must be a
+// fault-free run. The error lists the patterns that would have matched. The caller must not hold
+// run.mu.
 func (r *run) checkStopAt() error {
 	var topics []string
 	r.locked(func() { topics = slices.Clone(r.stoppable) })
@@ -44,7 +50,9 @@ func (r *run) checkStopAt() error {
 			continue
 		}
 		switch {
-		case r.watch.Learner != nil && r.goesOnWithin(r.watch.Timeout/4): // the publish may be late
+		case r.watch.Learner != nil && r.goesOnWithin(r.watch.Timeout/4):
+			// The program has gone on working after it seemed idle, so the publish may be yet to
+			// come.
 			return errOutdated
 		case len(topics) == 0:
 			return errors.New(text + ". Nothing is published to a broker that can stop a message")
@@ -55,7 +63,9 @@ func (r *run) checkStopAt() error {
 	return nil
 }
 
-// suggestStopAt adds advice to the error of an undisturbed run, if the program may be stuck on a message of its own.
+// suggestStopAt returns err, the error of a fault-free run. If the run is stuck and the program
+// consumes topics to which it also publishes, suggestStopAt adds the advice to list these topics in
+// StopAt. The caller must not hold run.mu.
 func (r *run) suggestStopAt(err error) error {
 	var problem *judge.Problem
 	isStuck := errors.As(err, &problem) && (problem.Kind == judge.TimedOut || problem.Kind == judge.Unacknowledged)
@@ -76,10 +86,11 @@ func (r *run) suggestStopAt(err error) error {
 		err, quoted(slices.Concat(r.StopAt, patternsFor(topics))))
 }
 
-// wildcard matches the characters that have a meaning in a pattern.
+// wildcard matches the characters that must be escaped in a StopAt pattern to stand for themselves.
 var wildcard = regexp.MustCompile(`[*?[\\]`)
 
-// patternsFor returns, in order, a pattern for each of the first topics.
+// patternsFor returns the StopAt patterns that match exactly the given topics. The patterns are
+// sorted and distinct, and there are at most maxTopics of them.
 func patternsFor(topics []string) (patterns []string) {
 	for _, topic := range topics {
 		patterns = append(patterns, state.TopicPrefix+wildcard.ReplaceAllString(topic, `\$0`))
@@ -89,6 +100,7 @@ func patternsFor(topics []string) (patterns []string) {
 	return patterns[:min(len(patterns), maxTopics)]
 }
 
+// quoted formats texts as Go string literals with commas between them, such as `"a", "b"`.
 func quoted(texts []string) string {
 	var parts []string
 	for _, text := range texts {

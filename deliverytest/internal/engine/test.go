@@ -1,7 +1,3 @@
-// Package engine makes the runs of a test: it starts processes, gives them their messages and
-// their turns, injects the fault, and waits. What to try and what it means is decided below it.
-//
-// One mutex guards a run, since its processes share the turn. A comment says if a caller must hold it.
 package engine
 
 import (
@@ -16,68 +12,122 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
-// A Spec is what the user has said. The engine knows the messages by their index.
+// This file has the API through which the root package runs a test.
+
+// A Spec describes one test: the user's functions, messages and options. The engine refers to a
+// message by its index in Messages.
 type Spec struct {
+	// Method is the method that the user's test has called, such as Messages or Requests. It
+	// selects the scenarios.
 	Method plan.Method
-	// Setup may be nil.
+	// Setup fills the empty servers with the schema and the data that each run starts from. It may
+	// be nil.
 	Setup func(*Process) error
+	// Start starts one process of the service, and returns the handler that gives the process a
+	// message. It is called in each run, and again after each crash.
 	Start func(*Process) (Handler, error)
-	// Messages holds the text of each.
-	Messages            []string
-	Ignore, DeadLetters []string
-	StopAt              []string
-	Timeout             time.Duration
-	Attempts            int
-	// Database is the product that a program gets at its usual port, even if Start has not asked for it.
+	// Messages holds the text of each message, in the order in which the messages happened.
+	Messages []string
+	// Ignore holds patterns for the tables, columns, topics and HTTP calls that no comparison looks
+	// at.
+	Ignore []string
+	// DeadLetters holds patterns for the tables and topics in which the service keeps the messages
+	// that it has given up on.
+	DeadLetters []string
+	// StopAt holds patterns for the topics whose messages must not reach the service's own
+	// consumers.
+	StopAt []string
+	// Timeout limits each call of an in-process service, and the time for which a program may make
+	// no progress. If it is 0, the limit is 30 seconds for a call and 20 seconds for a program.
+	Timeout time.Duration
+	// Attempts is how often an operation must fail before an outage ends. If it is 0, the number is
+	// 12 in an in-process test and 6 in an end-to-end test.
+	Attempts int
+	// Database is the backend that a program gets when it dials the backend's default port, even if
+	// Start has not asked for that backend.
 	Database *op.Backend
-	// Password is replaced in all that the code under test prints or returns. It may be empty.
+	// Password is a secret that is hidden in everything that the code under test prints or returns.
+	// It may be empty.
 	Password string
-	// OnBuild is told the binary of each program, and the directory of its module if it was built.
+	// OnBuild is called before each start of a command, with the path of its binary. root is the
+	// directory of the command's module, if the test has built the binary.
 	OnBuild func(binary, root string)
-	// OnPlan is told the number of trials before the first is played.
+	// OnPlan is called with the number of scenarios, before the first scenario is executed.
 	OnPlan func(scenarios int)
-	// IsWord is that of [op.Host].
+	// IsWord reports whether text, such as a part of a key or of a URL, is a fixed word and not the
+	// ID of an entity. The proxies ask this through [op.Host] when they name an operation.
 	IsWord func(text string) bool
-	// MustPublish is set if an earlier execution of the test has published something.
+	// MustPublish is true if an earlier execution of the test has seen the service publish. A
+	// fault-free run in which a program with a broker publishes nothing is then an error.
 	MustPublish bool
-	// IsPartial is set if only some outcomes will be asked for, so that no trial is played ahead.
+	// IsPartial is true if the caller will ask for the outcomes of only some scenarios, as with go
+	// test -run. No scenario is then executed ahead of time.
 	IsPartial bool
 }
 
-// Ignores is the [state.Filter] for Ignore.
+// Ignores reports whether a pattern in s.Ignore matches the given field of a source, such as a
+// column of a table. An empty field stands for the whole source. Ignores is a [state.Filter].
 func (s *Spec) Ignores(source, field string) bool { return state.Patterns(s.Ignore)(source, field) }
 
-// A Test makes the runs for one Spec. Only one goroutine may use it.
+// A Test makes all runs for one [Spec]. The caller calls Explore, then Outcome for each scenario,
+// then Finish, and at last Close. Only one goroutine may use a Test.
 type Test struct {
+	// Spec holds the user's functions, messages and options.
 	*Spec
+	// machine provides the sockets, ports and child processes for the test's runs.
 	machine machine
-	pool    *pool
+	// pool holds the locks and the capacity that the test shares with the other tests of the test
+	// binary.
+	pool *pool
+	// traffic collects the network addresses that the program has used in any run.
 	traffic traffic
-	// secrets holds those of all runs.
-	secrets      secrets
-	template     *template
+	// secrets holds the secrets that any run has seen in an HTTP request. They are hidden in all
+	// output.
+	secrets secrets
+	// template is the data from which each run starts.
+	template *template
+	// placeholders knows which values the service generates, such as IDs and times, and compares
+	// snapshots without them.
 	placeholders *state.Placeholders
+	// faultFreeRun is the record of the first fault-free run, with which each scenario is compared.
 	faultFreeRun
+	// findings holds what the first runs have found out about the service.
 	findings
-	// first is the run of the reference. ended is its end, and learned the start of the latest run that it was compared with.
-	first             *run
-	ended, comparedAt time.Time
-	// outdated is set to a run whose late work has shown the reference to be incomplete.
+	// first is the first fault-free run. It stays open until the end of the test, so that it can
+	// show work that a program does late.
+	first *run
+	// ended is the time at which the first fault-free run had handled all messages.
+	ended time.Time
+	// comparedAt is the time at which [Test.learn] last began a fault-free run, to compare it with
+	// the first fault-free run.
+	comparedAt time.Time
+	// outdated points to the fault-free run whose program has worked after it seemed idle, or to
+	// nil. Such late work shows that t.faultFreeRun is incomplete.
 	outdated *atomic.Pointer[run]
-	// kept holds the runs that stay open until the end of the test.
+	// kept holds the runs that stay open until [Test.Close]. The first element is the run that has
+	// made the template.
 	kept []*run
-	// others holds the result of each other order of messages that was tried, and isOrdered the topics whose order is known to be fixed.
+	// otherOrders caches the results of [Test.finalStateOf]: the final state for each other order
+	// of the messages that was tried.
 	otherOrders map[string][]state.Snapshot
-	isOrdered   map[string]bool
-	inboxes     func() []string
-	// isRelayIdle reports whether the relay of a function has done nothing in any run so far.
+	// isOrdered is true for each topic for which [Test.reordered] has already checked whether the
+	// service publishes in a fixed order.
+	isOrdered map[string]bool
+	// inboxes returns the tables with which the service deduplicates messages. Its first call makes
+	// a run to find them.
+	inboxes func() []string
+	// isRelayIdle is true if an in-process test has a relay, and the relay has done nothing in any
+	// run so far.
 	isRelayIdle bool
+	// schedule executes the scenarios in parallel.
 	schedule
 }
 
-// New returns a test that has made no run yet. It must be closed.
+// New returns a test for spec that has made no run yet. The caller must call [Test.Close].
 func New(spec *Spec) *Test { return newTest(spec, new(localMachine), sharedPool) }
 
+// newTest is like [New], but uses the given machine and pool, so that the engine's own tests can
+// pass fakes.
 func newTest(spec *Spec, m machine, p *pool) *Test {
 	t := &Test{
 		Spec:        spec,
@@ -93,7 +143,9 @@ func newTest(spec *Spec, m machine, p *pool) *Test {
 	return t
 }
 
-// Explore makes the reference, and starts to play the trials that it returns. The notes are for the log of the test.
+// Explore makes the template and the fault-free runs, and returns the scenarios that follow from
+// them. It also starts to execute the scenarios in the background. The notes are lines for the
+// test's log.
 func (t *Test) Explore() (scenarios []*plan.Scenario, notes []string, err error) {
 	t.template, err = t.newTemplate()
 	if err != nil {
@@ -106,10 +158,12 @@ func (t *Test) Explore() (scenarios []*plan.Scenario, notes []string, err error)
 	return t.planScenarios(t.makeFaultFreeRunOfFunction)
 }
 
-// maxScenarios is a limit at which a test takes minutes, since each run delivers the earlier messages again.
+// maxScenarios is the most scenarios that a test may have. So many scenarios take minutes, since
+// the run of each scenario delivers the earlier messages again.
 const maxScenarios = 3000
 
-// begin makes a reference with the given function, and starts to play its trials.
+// planScenarios calls makeFaultFreeRun, which must set t.faultFreeRun. It then derives the
+// scenarios from that run, starts to execute them, and returns them with notes for the test's log.
 func (t *Test) planScenarios(makeFaultFreeRun func() error) (scenarios []*plan.Scenario, notes []string, err error) {
 	t.placeholders = state.NewPlaceholders(t.template.rows, strings.Join(t.Messages, "\n"))
 	t.faultFreeRun = faultFreeRun{}
@@ -127,10 +181,11 @@ func (t *Test) planScenarios(makeFaultFreeRun func() error) (scenarios []*plan.S
 	return scenarios, append(notes, t.unusedSubscriptions), nil
 }
 
-// FinalState returns the undisturbed result.
+// FinalState returns the state of the first fault-free run after the last message.
 func (t *Test) FinalState() state.Snapshot { return t.snapshots[len(t.Messages)] }
 
-// Recorder returns what compares a result with a recorded file.
+// Recorder returns a recorder that compares the final state with the test's golden file. The
+// recorder knows the test's placeholders, ignored fields and secrets.
 func (t *Test) Recorder() state.Recorder {
 	return state.Recorder{
 		Placeholders: t.placeholders,
@@ -140,17 +195,22 @@ func (t *Test) Recorder() state.Recorder {
 	}
 }
 
-// LearnSetup runs Setup again, and masks the values that it generates. They are the same in all runs of a test, but not in the next test.
+// LearnSetup calls Setup again and makes a fault-free run on its data, to learn placeholders for
+// the values that Setup generates. Such values are equal in all runs of one test, but differ the
+// next time that the test is executed, so the golden file must not hold them.
 func (t *Test) LearnSetup() error {
 	other, err := t.newTemplate()
 	if err != nil {
 		return err
 	}
-	time.Sleep(time.Until(t.ended.Add(time.Second))) // so that a clock in any format differs too
+	// After a second, even a timestamp without fractions differs from the first run's.
+	time.Sleep(time.Until(t.ended.Add(time.Second)))
 	return t.learn(other)
 }
 
-// Finish ends the first run, which has had the whole test to show work that it does late, and returns any such error.
+// Finish stops the first fault-free run, which has stayed alive during all scenarios. It returns an
+// error if that run has failed meanwhile, if its program has changed the final state after it
+// seemed idle, or if an in-process relay has done nothing in any run.
 func (t *Test) Finish() error {
 	r := t.first
 	r.stopAll()
@@ -164,13 +224,15 @@ func (t *Test) Finish() error {
 		return nil
 	}
 	now, err := r.snapshot()
-	if err != nil || len(r.diff(t.FinalState(), now)) == 0 { // as after a heartbeat
+	if err != nil || len(r.diff(t.FinalState(), now)) == 0 {
+		// Late work that leaves the final state as it was, such as a heartbeat, is harmless.
 		return err
 	}
 	return r.explainLateWork()
 }
 
-// Close ends all runs.
+// Close waits for the scenarios that are being executed, releases the servers of all runs, and
+// removes the compiled programs.
 func (t *Test) Close() error {
 	t.isDone.Store(true)
 	t.workers.Wait()
