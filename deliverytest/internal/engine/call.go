@@ -126,7 +126,7 @@ func (r *run) begin(p *Process, w *work) *call {
 		name = "the relay"
 	}
 	p.work, p.Work = w, w.Work
-	if p.Phase != idle.Ended {
+	if !p.hasEnded() {
 		p.Phase = idle.Working
 	}
 	p.Advances(time.Now())
@@ -136,7 +136,7 @@ func (r *run) begin(p *Process, w *work) *call {
 		defer r.mu.Unlock()
 		var panicErr *panicError
 		switch {
-		case p.Phase == idle.Ended, !errors.As(err, &panicErr):
+		case p.hasEnded(), !errors.As(err, &panicErr):
 			return r.system.finish(p, w, err)
 		case r.faults.IsInjected():
 			// A panic after an injected fault, as from sqlx's MustExec, counts as a crash. The

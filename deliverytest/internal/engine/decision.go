@@ -133,9 +133,6 @@ func (r *run) carryOut(decide func() decision) decision {
 	return d
 }
 
-// hasEnded reports whether p has crashed or was stopped. The caller holds run.mu.
-func (p *Process) hasEnded() bool { return p.Phase == idle.Ended }
-
 // lacksTurn reports whether p is at work on a message while another process has the turn, so that
 // the operations of p must wait. A process that is not at work needs no turn: the relay of an idle
 // program may hold a lock for which the other process of a race waits. The caller holds run.mu.

@@ -83,7 +83,7 @@ func (f function) task(p *Process, w *work) func() error {
 		// returned, so the task also waits until the process is idle.
 		err := call()
 		f.locked(func() {
-			w.hasReturned = p.Phase != idle.Ended
+			w.hasReturned = !p.hasEnded()
 			p.Acts(time.Now())
 		})
 		// The run records any error of this wait.
@@ -107,13 +107,13 @@ func (f function) quiet() time.Duration {
 // which is errEnded if p has crashed first. The caller holds run.mu.
 func (f function) finish(p *Process, w *work, err error) error {
 	switch {
-	case p.Phase == idle.Ended && w.hasReturned:
+	case p.hasEnded() && w.hasReturned:
 		// The process has crashed only after its call had returned.
 		if err == nil {
 			f.trace.Event(p.name, "had returned nil by then, without waiting for that", "")
 		}
 		return err
-	case p.Phase == idle.Ended: // a crashed process returns nothing to its broker
+	case p.hasEnded(): // a crashed process returns nothing to its broker
 		return errEnded
 	case err != nil:
 		f.trace.Event(p.name, "returns the error: "+state.Short(err.Error()), "")

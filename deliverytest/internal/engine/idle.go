@@ -45,7 +45,7 @@ func (p *Process) awaitIdle(quiet func() time.Duration) error {
 		isBusy := p.IsBusy() || r.turn != p
 		wasAcknowledged := p.Acknowledged == p.Events
 		isStopping := !p.signalled.IsZero()
-		if isStopping && p.Phase != idle.Ended && time.Since(p.signalled) > r.watch.Patience() {
+		if isStopping && !p.hasEnded() && time.Since(p.signalled) > r.watch.Patience() {
 			r.trace.Event(p.name, "is killed, since it has not stopped", "")
 			p.end()
 		}

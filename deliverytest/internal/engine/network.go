@@ -205,7 +205,7 @@ func (h *sandboxOwner) Refused(a sandbox.Address, d sandbox.Decision) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	switch {
-	case h.Phase == idle.Ended && a.Port == r.Database.Port:
+	case h.hasEnded() && a.Port == r.Database.Port:
 		// The process was killed while it dialed the database, and so has got no proxy.
 	case d == sandbox.Silence:
 		r.traffic.notes.Store(fmt.Sprintf("%s is taken for telemetry, and is refused", a), true)

@@ -135,6 +135,9 @@ func (p *Process) is(phase idle.Phase) bool {
 	return p.Phase == phase
 }
 
+// hasEnded reports whether process p has crashed or was stopped. The caller holds run.mu.
+func (p *Process) hasEnded() bool { return p.Phase == idle.Ended }
+
 // end stops process p at once, as a crash does: it kills the commands, cuts the connections and
 // cancels the context, so that nothing that p does later has any effect. It does not block. The
 // caller holds run.mu.
@@ -167,7 +170,7 @@ func (p *Process) sleep(d time.Duration) bool { return !closesWithin(p.ctx.Done(
 // request that a proxy does not support. It does nothing if process p has already ended.
 func (p *Process) Refuse(why string) {
 	p.run.locked(func() {
-		if p.Phase != idle.Ended {
+		if !p.hasEnded() {
 			p.run.giveUpLocked(judge.Misuse, why)
 		}
 	})

@@ -266,7 +266,7 @@ func (prog *program) finish(p *Process, _ *work, err error) error {
 	if p.IsStandby {
 		// The relay of the second process would otherwise go on after the race.
 		p.end()
-	} else if p.Phase != idle.Ended {
+	} else if !p.hasEnded() {
 		p.Phase = idle.Idle
 	}
 	return err

@@ -200,7 +200,7 @@ func (p *Process) reserveFixed(number int, binary command.Binary) error {
 // command's isolated network or nil, and port is the port on which it takes requests or 0. The
 // caller holds run.mu.
 func (p *Process) startCommand(cmd *exec.Cmd, network *sandbox.Network, port int) error {
-	if p.Phase == idle.Ended {
+	if p.hasEnded() {
 		return errEnded
 	}
 	for _, l := range p.links {
@@ -233,7 +233,7 @@ func (p *Process) exited(status string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	switch {
-	case p.Phase == idle.Ended:
+	case p.hasEnded():
 		// The test has killed the command.
 	case r.faults.IsReached(), !p.signalled.IsZero():
 		// A program may exit after a fault, as with log.Fatal. A supervisor would start it again.

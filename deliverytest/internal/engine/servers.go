@@ -127,7 +127,7 @@ func (p *Process) link(backend *op.Backend) (_ *link, err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	p.links = append(p.links, l)
-	if p.Phase == idle.Ended {
+	if p.hasEnded() {
 		l.Cut()
 	}
 	return l, nil
