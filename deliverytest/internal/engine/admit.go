@@ -124,7 +124,7 @@ func (r *run) crash(p *Process, o op.Operation, effect fault.Effect, now time.Ti
 	line := r.trace.Operation(p.name, o.Text, effect.Remark)
 	// If the scenario sends the next message during the hang, the operations for that message have
 	// the same names. They must pass, and not count as retries.
-	if !r.faults.Last().AwaitsNextMessage && o.Kind != op.Ack {
+	if !r.faults.HangsForNextMessage() && o.Kind != op.Ack {
 		p.pendingCrash = &pendingCrash{name: o.Name, since: now}
 	}
 	return append(r.system.hang(p, o, effect.Hang), update(func() {

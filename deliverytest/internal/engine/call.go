@@ -215,13 +215,16 @@ func (r *run) checkTime(c *call, multiple time.Duration) error {
 // returns otherwise, or "" if no process has had a turn yet. The caller must not hold run.mu.
 func (r *run) whyStuck(otherwise string) string {
 	for _, server := range r.all() {
-		if d, ok := server.(op.Diagnoser); ok && d.WhyStuck() != "" {
-			return ". " + d.WhyStuck()
+		if d, ok := server.(op.Diagnoser); ok {
+			if why := d.WhyStuck(); why != "" {
+				return ". " + why
+			}
 		}
 	}
 	r.mu.Lock()
 	p := r.turn
-	f := r.faults.Clone()
+	isDown := r.faults.IsDown()
+	attempts := r.faults.Attempts
 	r.mu.Unlock()
 	switch {
 	case p == nil:
@@ -230,8 +233,8 @@ func (r *run) whyStuck(otherwise string) string {
 		return ". Its process has crashed, so it must heed its context"
 	case r.isBlocked(p):
 		return ". It waits for a lock, which a transaction that was left open may hold"
-	case f.IsDown():
-		return fmt.Sprintf(". An outage lasts for %d attempts, so shorten the backoff or raise Timeout", f.Attempts)
+	case isDown:
+		return fmt.Sprintf(". An outage lasts for %d attempts, so shorten the backoff or raise Timeout", attempts)
 	}
 	return otherwise
 }

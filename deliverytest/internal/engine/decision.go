@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"fmt"
 	"time"
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/idle"
@@ -128,6 +129,8 @@ func (r *run) carryOut(decide func() decision) decision {
 			if a() {
 				return decision{process: p, verdict: op.Cut}
 			}
+		default:
+			panic(fmt.Sprintf("deliverytest: unknown action %T", a))
 		}
 	}
 	return d

@@ -41,13 +41,10 @@ func (g gate) Before(o op.Operation) (op.Verdict, op.After) {
 // acknowledgement, a publish, an HTTP request or a statement. The caller holds run.mu.
 func (g gate) decide(o op.Operation) decision {
 	r := g.run
-	if o.Kind == op.Ack {
-		// An acknowledgement's Server stays empty, so that no outage of a server makes the
-		// acknowledgement fail.
-		return r.decideAck(g.Process, o)
-	}
 	o.Server = g.server
 	switch {
+	case o.Kind == op.Ack:
+		return r.decideAck(g.Process, o)
 	case o.Kind == op.Publish:
 		return r.decidePublish(g.Process, o)
 	case o.IsHTTP():

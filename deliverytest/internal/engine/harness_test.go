@@ -17,6 +17,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/deliverylint/deliverylint/deliverytest/internal/fault"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/judge"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/plan"
@@ -98,6 +99,8 @@ type testCase struct {
 	accept []string
 	// only, if set, is a pattern for the names of the scenarios to run.
 	only string
+	// faults, if set, replaces the planned scenarios by one that injects these faults in order.
+	faults []fault.Fault
 
 	// fails holds the argument of each Accept that the test must suggest, and so names each
 	// cause of its failures. The test must pass if fails and stops are both empty.
@@ -173,6 +176,12 @@ func (c testCase) run() (v verdict) {
 		return verdict{err: err}
 	}
 	v.notes = notes
+	if c.faults != nil {
+		scenarios = []*plan.Scenario{{
+			Kind: c.faults[len(c.faults)-1].Kind, Script: plan.Redeliver, Messages: []int{0}, Faults: c.faults,
+		}}
+		test.executeAhead(scenarios)
+	}
 	j := &judge.Judge{Method: test.Method, AcksEarly: test.AcksEarly}
 	for _, what := range c.accept {
 		j.Accepted = append(j.Accepted, judge.Acceptance{What: what, Reason: "the test knows"})
@@ -207,7 +216,7 @@ func (c testCase) spec(m *fakeMachine) *Spec {
 	spec := &Spec{
 		Method:    cmp.Or(c.method, plan.Messages),
 		Database:  databaseBackend,
-		IsPartial: c.only != "",
+		IsPartial: c.only != "" || c.faults != nil,
 		OnBuild:   func(_, _ string) {},
 		OnPlan:    func(int) {},
 		IsWord:    func(string) bool { return true },

@@ -7,6 +7,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/deliverylint/deliverylint/deliverytest/internal/fault"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op/optest"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/plan"
 )
 
@@ -164,5 +167,40 @@ func TestTwoFaults(t *testing.T) {
 		{name: "a wrong function", service: service{handle: publishOrStore, relay: relayDeletingFirst}, method: plan.Requests, only: "after a failure", fails: []string{lost}},
 		{name: "a correct program", service: server(publishOrStore, time.Second, leasingRelay(time.Minute)), method: plan.Requests, only: "after a failure"},
 		{name: "a wrong program", service: server(publishOrStore, time.Second, relayDeletingFirst), method: plan.Requests, only: "after a failure", fails: []string{lost}},
+	})
+}
+
+// The engine can inject any list of faults, also one that package plan does not choose.
+func TestListsOfFaults(t *testing.T) {
+	at := func(kind *fault.Kind, operation string) fault.Fault {
+		return fault.Fault{Kind: kind, Operation: optest.ID(operation)}
+	}
+	onErrorPath := []fault.Fault{at(fault.Outage, "BEGIN"), at(fault.Failure, "publish dead")}
+	ignoresError := func(a *app, e event) error {
+		publishDeadLetter(a, e)
+		return nil
+	}
+	twoCrashes := []fault.Fault{at(fault.Crash, "UPDATE accounts"), at(fault.Crash, "acknowledgement")}
+	runCases(t, []testCase{
+		{name: "a dead letter fails", service: service{handle: retrying(2, publishDeadLetter)}, configure: withDeadLetters, faults: onErrorPath},
+		{
+			name: "the error of a dead letter is ignored", service: service{handle: retrying(2, ignoresError)}, configure: withDeadLetters, faults: onErrorPath,
+			fails: []string{"failure: accounts.cents too low, missing inbox"},
+		},
+		{name: "a program crashes twice", service: consumer(settleAfter(time.Second, credit)), faults: twoCrashes},
+		{
+			name: "a program without an inbox crashes twice", faults: twoCrashes,
+			service: consumer(settleAfter(time.Second, func(a *app, e event) error { return addCents(a.db, e) })),
+			fails:   []string{"crash: accounts.cents too high"}, says: "A +UPDATE accounts +<-- the process CRASHES.*B +acknowledges the message +<-- the process CRASHES",
+		},
+		{
+			name: "the first fault never comes", service: service{handle: credit}, faults: []fault.Fault{at(fault.Failure, "SELECT other"), at(fault.Crash, "COMMIT")},
+			fails: []string{"crash: unreached step"}, says: `the operation "SELECT other"`,
+		},
+		{
+			name: "a verdict that a wrapped call cannot carry out", service: service{handle: retrying(2, publishDeadLetter)},
+			faults: []fault.Fault{at(fault.Outage, "BEGIN"), at(&fault.Kind{Effect: fault.Effect{Before: op.Throttle}}, "publish dead")},
+			stops:  "cannot carry out the verdict Throttle",
+		},
 	})
 }

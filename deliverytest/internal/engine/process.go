@@ -212,9 +212,6 @@ var (
 	errInjected = errors.New(op.InjectedFailure)
 	// errEnded is the error of an operation or a call whose process has crashed or was stopped.
 	errEnded = errors.New("deliverytest: the process has ended")
-	// errorFor maps a verdict to the error that [Process.Wrap] returns for it. Any other verdict
-	// gives no error.
-	errorFor = map[op.Verdict]error{op.Fail: errInjected, op.Cut: errEnded}
 )
 
 // Wrap treats call as the operation o, so that faults can be injected into a dependency that has no
@@ -222,13 +219,29 @@ var (
 // returns an error after call has succeeded.
 func (p *Process) Wrap(o op.Operation, call func() error) error {
 	d := p.run.carryOut(func() decision { return p.run.admit(p, o) })
-	if err := errorFor[d.verdict]; err != nil {
+	if err := p.errorFor(d.verdict, o); err != nil {
 		return err
 	}
 	if err := call(); err != nil {
 		return err
 	}
-	return errorFor[d.responseVerdict]
+	return p.errorFor(d.responseVerdict, o)
+}
+
+// errorFor returns the error that the caller of a wrapped operation gets for the verdict v. Like a
+// proxy, it ends the run for a verdict that it cannot carry out.
+func (p *Process) errorFor(v op.Verdict, o op.Operation) error {
+	switch v {
+	case op.Pass:
+		return nil
+	case op.Fail:
+		return errInjected
+	case op.Cut:
+		return errEnded
+	default:
+		op.RefuseVerdict(gate{Process: p}, v, o.Name)
+		return errEnded
+	}
 }
 
 // A sharedState is a value that the test keeps in memory for a whole run, such as a fake of a

@@ -127,7 +127,7 @@ func (prog *program) hang(p *Process, o op.Operation, length fault.Hang) (action
 	patience := watch.Patience()
 
 	// First, the operation waits for the next message, if the scenario sends one meanwhile.
-	nextMessage := pollWhile{condition: func() bool { return prog.faults.Last().AwaitsNextMessage }}
+	nextMessage := pollWhile{condition: prog.faults.HangsForNextMessage}
 	if length == fault.UntilNextMessage {
 		// The wait has a limit, because the next request may itself wait for the operation that
 		// hangs.

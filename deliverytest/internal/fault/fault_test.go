@@ -14,7 +14,7 @@ var (
 	insert = op.Operation{Kind: op.Write, Server: "db", Name: optest.Name("INSERT a"), Autocommits: true}
 	update = op.Operation{Kind: op.Write, Server: "db", Name: optest.Name("UPDATE b")}
 	poll   = op.Operation{Kind: op.Poll, Server: "db", Name: optest.Name("poll SELECT outbox")}
-	ack    = op.Operation{Kind: op.Ack, Name: op.Acknowledgement}
+	ack    = op.Operation{Kind: op.Ack, Server: "broker", Name: op.Acknowledgement}
 
 	publish     = op.Operation{Kind: op.Publish, Server: "broker", Name: optest.Name("publish t")}
 	unconfirmed = op.Operation{Kind: op.Publish, Server: "broker", Name: optest.Name("publish u"), Risk: op.Unconfirmed}

@@ -93,6 +93,7 @@ func (f *Injection) meet(w *op.Work, o op.Operation, attempts int, now time.Time
 			effect.Remark = "FAILS, and its session ends"
 			f.isSessionLost = true
 		}
+	case o.Kind == op.Ack: // an acknowledgement has no response, so no outage can make it fail
 	case f.isInjected() && f.work == w && f.server == o.Server:
 		f.HasLaterOperation = true
 		if f.isDown() {

@@ -121,6 +121,12 @@ func (s *State) Skip() {
 	}
 }
 
+// HangsForNextMessage reports whether an operation has met its fault, and must hang until the test
+// has sent the next message.
+func (s *State) HangsForNextMessage() bool {
+	return s.has(func(f *Injection) bool { return f.Phase != Pending && f.AwaitsNextMessage })
+}
+
 // NextMessageSent records that the test has sent the message for which an operation hangs.
 func (s *State) NextMessageSent() {
 	for i := range s.Injections {
@@ -159,13 +165,8 @@ func (s *State) IsSwallowed() bool {
 	return f.isAcknowledged && f.Kind.GivesError()
 }
 
-// Failures returns the highest number of times that one fault has made one operation fail.
-func (s *State) Failures() (n int) {
-	for _, f := range s.Injections {
-		n = max(n, f.failures.Max())
-	}
-	return n
-}
+// Failures returns the highest number of times that the last fault has made one operation fail.
+func (s *State) Failures() int { return s.Last().failures.Max() }
 
 // Backoff returns the longest time that the service has waited between two failures of one fault.
 func (s *State) Backoff() (longest time.Duration) {
@@ -194,8 +195,13 @@ func (s *State) HasStalled() bool {
 	return s.IsReached() && (f.Kind.MayStall || hasNotRetried)
 }
 
-// Missed returns the error text for a run in which the service never made the operation at which
-// the last fault was to be injected.
+// Missed returns the error message for a run in which the operation of a fault has not come as it
+// did in the fault-free run. The message names the first pending fault, or else the last fault.
 func (s *State) Missed() string {
-	return fmt.Sprintf("the operation %q of the fault-free run did not come this time, so this scenario shows nothing", s.Last().Operation)
+	operation := s.Last().Operation
+	if f := s.next(); f != nil {
+		operation = f.Operation
+	}
+	return fmt.Sprintf(
+		"the operation %q of the fault-free run did not come this time, so this scenario shows nothing", operation)
 }
