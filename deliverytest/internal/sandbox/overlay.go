@@ -81,7 +81,7 @@ func (p Package) patch(files map[string][]byte) error {
 	files[filepath.Join(p.Dir, "deliverytest.go")] = hook
 	var missing []string
 	for _, m := range declaration.FindAllSubmatch(hook, -1) {
-		if !bytes.HasPrefix(m[2], []byte("closed")) {
+		if !bytes.HasPrefix(m[2], []byte("sandbox")) {
 			missing = append(missing, string(m[1])+"."+string(m[2]))
 		}
 	}
