@@ -73,7 +73,7 @@ QUICK := . ./test/compare ./analyzers/... ./internal/base/... ./internal/know/..
 	./internal/run/settings ./internal/cli/report
 
 # The packages of deliverytest that need no server.
-PURE := ./internal/op ./internal/fault ./internal/plan ./internal/idle ./internal/judge ./internal/state ./internal/source ./internal/sandbox ./internal/web ./internal/migration ./internal/engine
+PURE := $(addprefix ./internal/,op fault plan idle judge engine state words source sandbox web migration sqlscan testdb scratch)
 
 # The compiler and the analyses are faster with fewer collections.
 CHECKS := setup build test test-quick test-main test-scripts test-race test-module test-windows test-latest-go release lint

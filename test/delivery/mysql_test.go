@@ -68,7 +68,7 @@ func mysqlCases() []testCase {
 		}))},
 
 		{name: "a deadlock that is retried", only: race, test: messages(newService("", transfer(1)), first, toBob)},
-		{name: "a deadlock that is ignored", only: race, fails: "messages 1 and 2 at once, .*answers: Deadlock found", test: messages(newService("", transfer(2)), first, toBob)},
+		{name: "a deadlock that is ignored", only: race, fails: "messages 1 and 2 at once, .*responds: Deadlock found", test: messages(newService("", transfer(2)), first, toBob)},
 
 		{name: "a transaction that is repeated", only: firstMessage + "^deadlock", test: messages(newService("", func(ctx context.Context, a *app, e event) error {
 			return afterDeadlock(func() error { return credit(ctx, a, e) })

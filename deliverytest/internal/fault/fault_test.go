@@ -156,6 +156,12 @@ func TestMeet(t *testing.T) {
 			"ok fails ok injected relay",
 		},
 		{
+			"an outage spares an acknowledgement",
+			[]Fault{{Kind: Outage, Operation: optest.ID("publish t")}},
+			[]op.Operation{publish, ack},
+			"fails ok injected down swallowed",
+		},
+		{
 			"an outage of one server",
 			[]Fault{{Kind: Outage, Operation: optest.ID("INSERT a")}},
 			[]op.Operation{insert, publish, update},
