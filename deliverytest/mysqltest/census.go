@@ -43,8 +43,8 @@ func (c *census) showsWait(db *sql.DB, id sessionID) (_ bool, err error) {
 	return !c.taken.Before(asked) && slices.Contains(c.waiting, fmt.Sprint(id)), err
 }
 
-// take updates c from the server. If the first read gives cached data, take waits for the cache to
-// expire and reads once more. The caller must hold c.mu.
+// take reads into c which sessions wait for a row lock. If the first read gives cached data, take
+// waits for the cache to expire and reads once more. The caller must hold c.mu.
 func (c *census) take(db *sql.DB) (err error) {
 	ctx := context.Background()
 	conn, err := db.Conn(ctx)

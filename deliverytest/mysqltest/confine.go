@@ -42,7 +42,8 @@ func (d *database) addAlias(name string) {
 	}
 }
 
-// isOwn reports whether name is the real name of the database d, or one of its aliases.
+// isOwn reports whether name is the real name of the database d, or a name by which the service has
+// called d, as in "USE shop".
 func (d *database) isOwn(name string) bool {
 	return name == d.name || slices.Contains(d.currentAliases().all, name)
 }

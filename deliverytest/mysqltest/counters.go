@@ -34,8 +34,8 @@ func (c counters) spread(tables []table) counters {
 // [rangeSize] values. It returns 0 if the column's type is too small for that.
 func lastRange(t table) uint64 { return max(t.maxCounter(), rangeSize) - rangeSize }
 
-// OffsetSequences advances each AUTO_INCREMENT counter by half of its table's range, so that this
-// copy generates other IDs than the other copies do.
+// OffsetSequences advances each AUTO_INCREMENT counter by half of [rangeSize], so that the run that
+// uses d generates other IDs than the other runs do.
 func (d *database) OffsetSequences() error {
 	l, err := d.currentLayout()
 	if err != nil {

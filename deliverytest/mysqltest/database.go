@@ -11,20 +11,22 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/testdb"
 )
 
-// A database is a MySQL database that the test has created: either the template that Setup fills,
-// or the copy of the template that one run uses. It implements [op.Store].
+// A database is a MySQL database that the test has created: either the template that the test's
+// Setup function fills, or the copy of the template that one run uses. It implements [op.Store].
 type database struct {
 	// server is the server that holds the database.
 	server *server
 	// name is the database's generated name, which needs no quotes in SQL.
 	name string
-	// user is the user name in the DSN that the run's processes get. A refilled copy keeps its name
-	// but gets a new user, so the proxy can recognize a client of an earlier run.
+	// user is the user name in the DSN that the run's processes get. A database that is reused for
+	// another run keeps its name but gets a new user, so the proxy can recognize a client of an
+	// earlier run.
 	user string
-	// origin is the template from which the database was copied, or nil if the database is not a
-	// copy.
+	// origin describes the database that the test's Setup function has filled, if this database is
+	// a run's copy of it. Otherwise origin is nil.
 	origin *template
-	// frozen is set by Freeze, which turns the database into a template. It is nil before then.
+	// frozen holds what is needed to copy this database for each run. It is nil until Freeze is
+	// called, after the test's Setup function has filled the database.
 	frozen *template
 	// sessions holds the open client connections of all proxies for the database.
 	sessions testdb.Sessions[*session]
@@ -60,9 +62,9 @@ func (s *server) newDatabase(name string) *database {
 	return &database{server: s, name: name, user: s.databases.NewName(), touched: map[string]bool{}}
 }
 
-// Close ends the use of d. A copy without open sessions goes back to its template, which may refill
-// it for another run. Any other database is dropped in the background. Closing a template also
-// drops the copies that it has kept.
+// Close ends the use of d. A run's database without open sessions is kept, to be reset for another
+// run. Any other database is dropped in the background. Closing the template, of which the runs'
+// databases are copies, also drops the kept databases.
 func (d *database) Close() error {
 	if d.frozen != nil {
 		for _, c := range d.frozen.used.Close() {
@@ -75,8 +77,8 @@ func (d *database) Close() error {
 	return nil
 }
 
-// touch records that the tables with the given names may have been written to, so that a refill
-// creates these tables again.
+// touch records that the tables with the given names may have been written to, so that they are
+// created again before another run reuses d.
 func (d *database) touch(names ...string) {
 	d.mu.Lock()
 	defer d.mu.Unlock()

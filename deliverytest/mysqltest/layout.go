@@ -69,8 +69,8 @@ type trigger struct {
 	event string
 }
 
-// currentLayout returns the cached layout of d, or reads the layout from the server if the schema
-// may have changed.
+// currentLayout returns the list of the tables, views, routines and triggers of d. It uses a cached
+// list, and reads the list from the server if the schema may have changed.
 func (d *database) currentLayout() (*layout, error) {
 	d.mu.Lock()
 	l, revision := d.layout, d.revision
@@ -87,8 +87,8 @@ func (d *database) currentLayout() (*layout, error) {
 	return l, err
 }
 
-// forgetLayout discards the cached layout of d. It must be called after each request that may have
-// changed the schema.
+// forgetLayout discards the cached list of the tables, views, routines and triggers of d. It must
+// be called after each request that may have changed the schema.
 func (d *database) forgetLayout() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -96,8 +96,8 @@ func (d *database) forgetLayout() {
 	d.revision++
 }
 
-// readLayout reads the layout of d from information_schema. It fails if d has a MariaDB sequence,
-// which is not supported.
+// readLayout reads the tables, views, routines and triggers of d from information_schema. It fails
+// if d has a MariaDB sequence, which is not supported.
 func (d *database) readLayout() (*layout, error) {
 	var found [4][][]string
 	for i, query := range []string{

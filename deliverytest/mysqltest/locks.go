@@ -28,8 +28,8 @@ const (
 	// usualResponseTime is the time within which most requests end. A request that is younger is
 	// assumed not to wait for a lock, which saves asking the server.
 	usualResponseTime = 2 * time.Millisecond
-	// slowResponseTime is the age that a request must have before a slow [census] is taken to find
-	// out whether the request waits for a lock.
+	// slowResponseTime is the age that a request must have before the slow query of
+	// information_schema.innodb_trx is made to find out whether the request waits for a lock.
 	slowResponseTime = 30 * time.Millisecond
 	// wakeUpTime is the time that a server thread is given to notice that its lock has been
 	// granted, before its state is read again.

@@ -166,8 +166,9 @@ func (s *session) greet(g greeting) (hello, error) {
 	}
 }
 
-// refuse reports to the gate that the proxy cannot serve the client, and sends the client an error
-// with the reason why. It returns an error that ends the session.
+// refuse reports to the engine, which ends the run with an error, that the proxy cannot serve the
+// client, and sends the client an error with the reason why. It returns an error that ends the
+// session.
 func (s *session) refuse(why string) error {
 	s.proxy.gate.Refuse(why)
 	s.reply(failure("deliverytest: " + why))
@@ -200,6 +201,7 @@ func (s *session) logIn(g greeting, h hello) error {
 // replays the server's greeting to the driver, puts the client's capabilities into the driver's
 // handshake response, and keeps the driver from closing the connection.
 type loan struct {
+	// Conn is the proxy's connection to the MySQL server, on which the driver logs in.
 	net.Conn
 	// from yields the greeting that the proxy has already read, and then the server's further bytes.
 	from io.Reader

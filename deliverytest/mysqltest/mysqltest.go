@@ -50,8 +50,8 @@ func Database() *op.Database {
 	return p
 }
 
-// urlOf returns the DSN with which go-sql-driver/mysql connects to the proxy client, which listens
-// at addr. If client is nil, the DSN names no database.
+// urlOf returns the DSN with which go-sql-driver/mysql connects to a proxy that listens at addr.
+// client is that proxy. If client is nil, the DSN names no database.
 func urlOf(client op.Client, addr string) string {
 	user, name := "nobody", ""
 	if x, ok := client.(*proxy); ok {
@@ -60,8 +60,8 @@ func urlOf(client op.Client, addr string) string {
 	return user + ":unused@tcp(" + addr + ")/" + name + "?parseTime=true" // some programs reject a DSN without a password
 }
 
-// connectForSetup returns the connection pool that Setup gets for a DSN from [urlOf]. The pool
-// allows several statements in one request, as migration files need.
+// connectForSetup returns the connection pool that the test's Setup function gets for a DSN from
+// [urlOf]. The pool allows several statements in one request, as migration files need.
 func connectForSetup(url string) (*sql.DB, error) {
 	config, err := mysql.ParseDSN(url + "&multiStatements=true")
 	if err != nil {

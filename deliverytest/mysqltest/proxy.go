@@ -14,16 +14,18 @@ import (
 // A proxy connects the MySQL clients of one process under test to the database of the run, and to
 // no other database. It implements [op.Client].
 type proxy struct {
+	// database is the run's database, to which the proxy connects each client.
 	*database
-	// gate decides which of the process's statements get a fault.
+	// gate is the proxy's interface to the engine, which decides which of the process's statements
+	// get a fault.
 	gate op.Gate
-	// isStandIn is true if the process takes the proxy for a server that its own configuration
-	// names; see [proxy.StandIn].
+	// isStandIn is true if the process dials a database address from its own source or
+	// configuration, and is redirected to the proxy; see [proxy.StandIn].
 	isStandIn atomic.Bool
 }
 
-// Connect returns a proxy through which one process uses d. The proxy asks gate what to do with
-// each statement.
+// Connect returns a proxy through which one process uses d. The proxy asks gate whether to inject a
+// fault into each statement.
 func (d *database) Connect(gate op.Gate, _ *net.TCPAddr) op.Client {
 	return &proxy{database: d, gate: gate}
 }

@@ -101,9 +101,9 @@ func texts(db querier, query string, args ...any) (rows [][]string, err error) {
 // fails, and returns the error.
 type executor func(statements ...string) error
 
-// within calls work with an executor whose connection has d as its default database, and does not
-// go through a proxy. work may lock tables, and change the connection's isolation level, character
-// set and SQL mode.
+// within calls work with a function that runs SQL statements on one connection. The connection has
+// d as its default database, and does not go through a proxy. work may lock tables, and change the
+// connection's isolation level, character set and SQL mode.
 func (d *database) within(work func(executor) error) error {
 	conn, err := d.server.admin.Conn(context.Background())
 	if err != nil {

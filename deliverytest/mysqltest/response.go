@@ -12,7 +12,8 @@ import (
 
 // A response is the reply to one request, either from the server or made up by the proxy.
 type response struct {
-	// Response is the summary of the reply that the gate gets.
+	// Response summarizes the reply for the engine, which injects the faults: for example, whether
+	// the request has failed, and how many rows it has returned or changed.
 	op.Response
 	// payloads holds the reply's packets, which the client gets.
 	payloads [][]byte

@@ -48,8 +48,8 @@ type counters map[string]uint64
 // because the server escapes the line breaks in strings.
 var engine = regexp.MustCompile(`(\n\).*? ENGINE=\w+)(?: AUTO_INCREMENT=(\d+))?`)
 
-// readSchema returns the CREATE statements for the objects of d that the layout l lists, and the
-// next AUTO_INCREMENT value of each table.
+// readSchema returns the CREATE statements for the tables, views, routines and triggers of d that l
+// lists, and the next AUTO_INCREMENT value of each table.
 func (d *database) readSchema(l *layout) (*schema, counters, error) {
 	s := &schema{triggers: map[string][]definition{}}
 	var next counters
@@ -74,7 +74,7 @@ func (d *database) readSchema(l *layout) (*schema, counters, error) {
 	return s, next, err
 }
 
-// readTables returns the CREATE TABLE statement of each table in the layout l, keyed by the table's
+// readTables returns the CREATE TABLE statement of each table that l lists, keyed by the table's
 // name. It removes the AUTO_INCREMENT values from the statements, and returns them separately.
 func (d *database) readTables(l *layout) (map[string]string, counters, error) {
 	tables, next := map[string]string{}, counters{}
@@ -139,7 +139,7 @@ func (d *database) unqualified(text string) string {
 	return strings.ReplaceAll(text, quoteName(d.name)+".", "")
 }
 
-// define creates the triggers or routines with the given definitions, in order.
+// define creates the triggers or routines from the given CREATE statements, in order.
 func define(exec executor, definitions []definition) error {
 	for _, def := range definitions {
 		if err := exec(def.modes, def.text); err != nil {

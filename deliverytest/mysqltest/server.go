@@ -32,13 +32,14 @@ and set ` + variable + `='root:test@tcp(127.0.0.1:3307)/'`
 type flavor string
 
 const (
-	// mySQL is the flavor of MySQL, and of any other server that is not MariaDB.
+	// mySQL stands for a MySQL server, and for any other server that is not MariaDB.
 	mySQL flavor = "MySQL"
-	// mariaDB is the flavor of MariaDB.
+	// mariaDB stands for a MariaDB server.
 	mariaDB flavor = "MariaDB"
 )
 
-// flavorOf returns the flavor of a server, given the output of VERSION() or of mysqld --version.
+// flavorOf returns whether a server is MySQL or MariaDB, given the output of VERSION() or of mysqld
+// --version.
 func flavorOf(version string) flavor {
 	if strings.Contains(version, string(mariaDB)) {
 		return mariaDB
@@ -64,8 +65,8 @@ type server struct {
 	opened time.Time
 	// admin is the library's own connection pool. Its connections have no default database.
 	admin *sql.DB
-	// presence is a connection that stays open while the test runs, and holds the lock for the
-	// test's prefix.
+	// presence is a connection that stays open while the test runs, and holds the named lock which
+	// shows other tests that this test's databases are in use.
 	presence *sql.Conn
 	// proxied has a key for the [sessionID] of each session that any proxy has opened.
 	proxied sync.Map
@@ -123,9 +124,9 @@ func open() (_ *server, err error) {
 	return s, nil
 }
 
-// prepare takes the lock that marks the test's prefix as in use, and finds out the server's flavor.
-// It checks that the user has the privilege PROCESS, and drops the databases that killed tests have
-// left.
+// prepare takes the lock that marks the test's databases as in use, and finds out whether the
+// server is MySQL or MariaDB. It checks that the user has the privilege PROCESS, and drops the
+// databases that killed tests have left.
 func (s *server) prepare() error {
 	var version string
 	if err := s.presence.QueryRowContext(context.Background(), "SELECT VERSION(), GET_LOCK(?, 0)", s.databases.Prefix).Scan(&version, new(int)); err != nil {

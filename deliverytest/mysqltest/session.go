@@ -18,7 +18,7 @@ import (
 // This file relays one client connection through the proxy.
 //
 // A MySQL client waits for the response to each request. If a request executes a statement, the
-// gate gives a verdict on it:
+// engine decides whether to inject a fault, and the proxy carries that out:
 //
 //   - To fail a statement, the proxy sends the client an error itself. The transaction stays
 //     open, as it does after any server error other than a deadlock.
@@ -65,8 +65,8 @@ type session struct {
 	status status
 	// prepared holds the client's prepared statements, keyed by their IDs.
 	prepared map[statementID]*request
-	// hasTableLocks is true between LOCK TABLES and UNLOCK TABLES. The proxy then cannot hold a
-	// statement, because its BEGIN would release the locks.
+	// hasTableLocks is true between LOCK TABLES and UNLOCK TABLES. The proxy then cannot pause a
+	// statement before its commit, because the BEGIN that this needs would release the locks.
 	hasTableLocks bool
 	// hasWritten is true if the session's open transaction has already made a write.
 	hasWritten bool
@@ -78,7 +78,8 @@ type statementID uint32
 // A request is the SQL of a client's query or prepared statement, after [database.confine] has
 // rewritten it.
 type request struct {
-	// operation describes the request as far as its text tells, without the state of the session.
+	// operation describes the request to the engine, for example as a write named "UPDATE orders".
+	// It has only what the text tells, and nothing that depends on the session's state.
 	operation op.Operation
 	// parts holds the request's statements.
 	parts []part
@@ -134,7 +135,7 @@ func (s *session) end() {
 		writePackets(s.server, 0, comQuit.with(""))
 	}
 	s.isInTx.Store(false)
-	s.housekeeping()(op.Response{HasFailed: true}) // tells the gate that any open transaction has ended
+	s.housekeeping()(op.Response{HasFailed: true}) // tells the engine that any open transaction has ended
 }
 
 // nextPayload waits for the client's next packet, and returns its payload. It returns io.EOF when
@@ -195,8 +196,8 @@ func (s *session) carry(payload []byte) error {
 	return s.finish(after, a, err)
 }
 
-// parse scans a client's SQL, confines it to the run's database, and describes it. An error says
-// why the SQL is not allowed.
+// parse scans a client's SQL, rewrites it to affect only the run's database, and works out what
+// kind of request it is. An error says why the SQL is not allowed.
 func (s *session) parse(sql string) (*request, error) {
 	text := scan(sql, sqlscan.Escaping(!s.status.has(noBackslashEscapes)))
 	if err := s.proxy.confine(text); err != nil {
@@ -222,16 +223,16 @@ func (s *session) prepare(r *request) error {
 	return s.finish(after, a, err)
 }
 
-// housekeeping tells the gate of a request that gets no fault, such as a ping. The caller must call
-// the returned function with the request's response.
+// housekeeping tells the engine of a request that never gets an injected fault, such as a ping. The
+// caller must call the returned function with the request's response.
 func (s *session) housekeeping() op.After {
 	_, after := s.proxy.gate.Before(op.Operation{Kind: op.Housekeeping, Session: s})
 	return after
 }
 
-// operationFor returns the operation for executing r now. It adds what depends on the session's
-// state, such as whether the statement commits by itself, and records whether the open transaction
-// has written.
+// operationFor returns the description of r from which the engine decides whether to inject a
+// fault. To what the text of r tells, it adds what depends on the session's state, such as whether
+// the statement commits by itself, and records whether the open transaction has written.
 func (s *session) operationFor(r *request) op.Operation {
 	described := r.operation
 	isAlone := !s.status.has(inTransaction)
@@ -261,8 +262,9 @@ func (s *session) operationFor(r *request) op.Operation {
 	return described
 }
 
-// execute asks the gate about the request r, and carries out the verdict. payload is the packet
-// that makes the server execute r. An error ends the session.
+// execute asks the engine whether to inject a fault into the request r, and then forwards, fails or
+// pauses r, or drops the connection. payload is the packet that makes the server execute r. An
+// error ends the session.
 func (s *session) execute(r *request, payload []byte) error {
 	described := s.operationFor(r)
 	verdict, after := testdb.Ask(s.proxy.gate, described)
@@ -330,8 +332,9 @@ func (s *session) fail(payload []byte, a *response, rollsBack bool) (_ *response
 }
 
 // hold runs the autocommit request r inside a transaction, and commits the transaction only when
-// the call of after has returned. If the commit fails, the client gets the commit's error in place
-// of the request's response.
+// after has returned. The function after reports the response to the engine, and blocks while the
+// engine delays the commit. If the commit fails, the client gets the commit's error in place of the
+// request's response.
 func (s *session) hold(r *request, payload []byte, after op.After) error {
 	a, err := s.ask(comQuery.with("BEGIN"))
 	if err == nil {
@@ -357,9 +360,9 @@ func (s *session) hold(r *request, payload []byte, after op.After) error {
 	return s.finish(after, commit, err)
 }
 
-// finish reports the response a to the gate by calling after, and then sends a to the client,
-// unless the gate's verdict withholds it. err is the error from reading the response. If err is not
-// nil, the response is incomplete and the session ends.
+// finish reports the response a to the engine by calling after, and then sends a to the client,
+// unless the engine decides that the response is lost. err is the error from reading the response.
+// If err is not nil, the response is incomplete and the session ends.
 func (s *session) finish(after op.After, a *response, err error) error {
 	if err != nil {
 		s.server.Close() // the rest of the response could be taken for the next response

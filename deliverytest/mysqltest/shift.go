@@ -60,8 +60,8 @@ func (d *database) ShiftTimes(by time.Duration, fixed []time.Time) error {
 // isTime reports whether the column has the type DATETIME or TIMESTAMP.
 func (c column) isTime() bool { return c.dataType == "datetime" || c.dataType == "timestamp" }
 
-// timeShift returns the shift for the DATETIME or TIMESTAMP column c. The shift subtracts by from
-// each time after the day before now, except for the times in fixed.
+// timeShift returns the SQL that moves the DATETIME or TIMESTAMP column c back. The SQL subtracts
+// by from each time after the day before now, except for the times in fixed.
 func timeShift(c column, by time.Duration, fixed []time.Time, now time.Time) shift {
 	literal := func(t time.Time) string { return t.Format("'2006-01-02 15:04:05.999999'") }
 	name := quoteName(c.name)
@@ -82,8 +82,8 @@ func timeShift(c column, by time.Duration, fixed []time.Time, now time.Time) shi
 	return shift{c, applies, fmt.Sprintf("%s = IF(%s, %[1]s - INTERVAL %[3]d SECOND, %[1]s)", name, applies, by/time.Second)}
 }
 
-// integerShift returns the shift for the integer column c, which moves back the values that lie in
-// any of the given ranges of Unix times.
+// integerShift returns the SQL that moves back those values of the integer column c that lie in any
+// of the given ranges of Unix times.
 func integerShift(c column, ranges []timeshift.Range) shift {
 	name := quoteName(c.name)
 	amount := "CASE"
@@ -108,7 +108,8 @@ func except(name string, values []string) string {
 	return " AND " + name + " NOT IN (" + strings.Join(slices.Compact(values), ", ") + ")"
 }
 
-// anyApplies returns the SQL condition for the rows that at least one of the shifts changes.
+// anyApplies returns the SQL condition for the rows that have a time which at least one of the
+// shifts moves back.
 func anyApplies(shifts []shift) string {
 	var conditions []string
 	for _, s := range shifts {
@@ -117,9 +118,9 @@ func anyApplies(shifts []shift) string {
 	return strings.Join(conditions, " OR ")
 }
 
-// shiftTable applies the shifts to the table t without firing its UPDATE triggers. MySQL cannot
-// disable a trigger, so shiftTable drops the triggers and creates them again. It locks the table
-// meanwhile, so that no update by the service misses the triggers.
+// shiftTable moves the times in the table t back, as shifts says, without firing its UPDATE
+// triggers. MySQL cannot disable a trigger, so shiftTable drops the triggers and creates them
+// again. It locks the table meanwhile, so that no update by the service misses the triggers.
 func (d *database) shiftTable(l *layout, t table, shifts []shift) error {
 	if len(shifts) == 0 {
 		return nil
@@ -153,9 +154,9 @@ func (d *database) shiftTable(l *layout, t table, shifts []shift) error {
 	})
 }
 
-// move applies all shifts to the table t in one UPDATE, because a constraint may compare their
-// columns with each other. If a constraint or a deadlock makes that UPDATE fail, move tries each
-// shift alone, and skips the shifts that fail in the same way.
+// move moves back the times in all columns of t that shifts lists, in one UPDATE, because a
+// constraint may compare their columns with each other. If a constraint or a deadlock makes that
+// UPDATE fail, move tries each column alone, and skips the columns that fail in the same way.
 func move(exec executor, t table, shifts []shift) error {
 	var assignments []string
 	for _, c := range t.columns {

@@ -19,14 +19,15 @@ var (
 	// rowList matches a list of two or more rows of values, such as "(?), (?)", whose length
 	// differs with the size of a batch.
 	rowList = regexp.MustCompile(`\(\?\)(?: ?, ?\(\?\))+`)
-	// housekeeping matches the code of a request that drivers and pools send at moments that differ
-	// between runs, such as SELECT 1, SELECT VERSION() or SET NAMES. Such a request gets no fault.
+	// housekeeping matches the text, with question marks for values, of a request that drivers and
+	// pools send at moments that differ between runs, such as SELECT 1, SELECT VERSION() or SET
+	// NAMES. Such a request gets no fault.
 	housekeeping = regexp.MustCompile(`(?i)^(?:(?:SELECT|DO) (?:(?:\?|@@[\w.]+|(?:VERSION|DATABASE|CONNECTION_ID)\(\))(?: AS \S+)?(?: ?, ?)?)+(?: LIMIT \?)?|(?:SET|SHOW|USE)\b[^;]*)?[; ]*$`)
 )
 
-// code returns the tokens from which an operation gets its name and its shape. Each value has
-// become a question mark, names have standard double quotes, and the words that could be taken for
-// a table are gone.
+// code returns the tokens from which a request gets its name, such as "UPDATE orders", and its text
+// without values. Each value has become a question mark, names have standard double quotes, and the
+// words that could be taken for a table are gone.
 func (s script) code() sqlscan.Tokens {
 	code := slices.Clone(sqlscan.Tokens(s))
 	for i, t := range s {
@@ -45,13 +46,14 @@ func (s script) code() sqlscan.Tokens {
 }
 
 // withoutLists returns code with each list of question marks, and each list of rows, shortened to
-// one element. Batches of different sizes then have the same shape.
+// one element. Batches of different sizes then count as the same statement.
 func withoutLists(code string) string {
 	return rowList.ReplaceAllString(valueList.ReplaceAllString(code, "?"), "(?)")
 }
 
-// isHousekeeping reports whether the result of [script.code] matches the pattern [housekeeping],
-// whatever its quoted names contain.
+// isHousekeeping reports whether code, a result of [script.code], is a request that drivers and
+// pools send by themselves, such as SELECT 1; see [housekeeping]. The content of quoted names does
+// not matter.
 func isHousekeeping(code sqlscan.Tokens) bool {
 	code = slices.Clone(code)
 	for i, t := range code {
@@ -73,8 +75,9 @@ func (p part) enablesAutocommit() bool {
 	return false
 }
 
-// describe returns the operation for the request s, as far as the request's text tells. The session
-// adds the fields that depend on its state.
+// describe returns what the engine must know about the request s to inject faults, such as its name
+// and whether it writes, as far as the request's text tells. The session adds the fields that
+// depend on its state.
 func (s script) describe() op.Operation {
 	code, parts := s.code(), s.parts()
 	if isHousekeeping(code) && !slices.ContainsFunc(parts, setsFromData) {
@@ -90,9 +93,9 @@ func (s script) describe() op.Operation {
 	return described
 }
 
-// setsFromData reports whether p is a SET statement that does real work, and so is not
-// housekeeping: it has a subquery, takes or releases a named lock, or runs another statement, as
-// MariaDB's SET STATEMENT does.
+// setsFromData reports whether p is a SET statement that does real work, and so may get a fault: it
+// has a subquery, takes or releases a named lock, or runs another statement, as MariaDB's SET
+// STATEMENT does.
 func setsFromData(p part) bool {
 	return p.verb() == "SET" && (p.has("FROM", "GET_LOCK", "RELEASE_LOCK") || p.at(1).Is("STATEMENT"))
 }
@@ -156,15 +159,16 @@ const (
 	// transaction open.
 	noWrite effect = iota
 	// plainWrite is the effect of a request that may write, and would behave the same inside a
-	// transaction. The proxy can hold such a request before its commit.
+	// transaction. The proxy can pause such a request before its commit.
 	plainWrite
 	// atomicWrite is the effect of a request that may write, and has a commit of its own. The proxy
-	// cannot hold such a request.
+	// cannot pause such a request before that commit.
 	atomicWrite
 )
 
-// effectOf returns the effect of the request whose statements are parts. It calls routines, which
-// returns the database's stored routines and may be slow, only if a statement may call a routine.
+// effectOf returns whether and how the request whose statements are parts writes outside a
+// transaction. It calls routines, which returns the database's stored routines and may be slow,
+// only if a statement may call a routine.
 func effectOf(parts []part, routines func() []routine) (e effect) {
 	calls := func(p part, is func(routine) bool) bool {
 		return slices.ContainsFunc(routines(), func(r routine) bool {

@@ -15,7 +15,8 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/testdb"
 )
 
-// This file gives each run its own copy of the template database, which Setup has filled.
+// This file gives each run its own copy of the template database, which the test's Setup function
+// has filled.
 //
 // MySQL has no statement that copies a database, and is slow to create tables. So a used copy is
 // refilled for the next run if its schema is unchanged: each table that the run may have written to
@@ -23,38 +24,42 @@ import (
 // because InnoDB keeps deleted rows for a while and still locks them, which would change the
 // outcome of a race.
 
-// A template holds what [database.Freeze] has read from the template database, in order to create
-// and refill copies. Only the fields used and copied change afterwards.
+// A template holds what [database.Freeze] has read from the database that the test's Setup function
+// has filled, in order to create a copy for each run and to reset used copies. Only the fields used
+// and copied change afterwards.
 type template struct {
-	// source is the template database, from which the rows are copied.
+	// source is the database that the test's Setup function has filled. Each run's database gets
+	// its rows from there.
 	source *database
-	// layout lists the template's tables, views, routines and triggers.
+	// layout lists the tables, views, routines and triggers with which each run's database starts.
 	layout *layout
-	// schema holds the statements that create the template's objects in a copy.
+	// schema holds the statements that create the tables, views, routines and triggers in a run's
+	// database.
 	schema *schema
-	// next holds the AUTO_INCREMENT value with which each table of a copy starts.
+	// next holds the AUTO_INCREMENT value with which each table starts in a run's database.
 	next counters
-	// rows holds the rows of each table as JSON objects, keyed by the table's name.
+	// rows holds the rows with which each run starts, as JSON objects, keyed by the table's name.
 	rows map[string][]string
-	// aliases holds the names by which Setup has called the database.
+	// aliases holds the names by which the test's Setup function has called the database, such as
+	// "shop".
 	aliases aliases
 	// indirect has a key, in lower case, for each name in a trigger, a routine or a view. A
 	// statement can write to a table with such a name without naming the table.
 	indirect map[string]bool
 
-	// used holds the copies whose runs have ended, and which can be refilled.
+	// used holds the databases of finished runs, which can be reset and used for other runs.
 	used testdb.Pool[database]
 
 	// mu guards copied.
 	mu sync.Mutex
-	// copied is the schema as it was read from the first new copy, or nil before then. A used copy
-	// is compared with it, because the server may format a copy's statements differently from the
-	// template's statements.
+	// copied is the schema as it was read from the first database that was created for a run, or
+	// nil before then. A used database is compared with it, because the server may format a copy's
+	// CREATE statements differently from the original's.
 	copied *schema
 }
 
-// Freeze turns d into a template after Setup has filled it. It may sleep for a second or so; see
-// [template.firstOwnSecond].
+// Freeze makes d the template of which each run gets a copy, after the test's Setup function has
+// filled d. It may sleep for a second or so; see [template.firstOwnSecond].
 func (d *database) Freeze() (err error) {
 	t := &template{source: d, aliases: d.currentAliases(), indirect: map[string]bool{}}
 	t.rows, err = d.Rows()
@@ -86,9 +91,9 @@ func (d *database) Freeze() (err error) {
 
 // firstOwnSecond returns the earliest time at which runs may start, if the schema has a time column
 // without fractions of a second. From that time on, the clock gives such a column a value that
-// differs from the times in Setup's rows and in the test's messages. Those times are never shifted,
-// so a lease with an equal value would never expire. The result is the zero time if no such column
-// exists.
+// differs from the times in the rows from the test's Setup function and in the test's messages.
+// Those times are never shifted, so a lease with an equal value would never expire. The result is
+// the zero time if no such column exists.
 func (t *template) firstOwnSecond(now time.Time) (first time.Time) {
 	for _, tab := range t.layout.tables {
 		if tab.names(func(c column) bool { return c.isTime() && c.precision == 0 }) != "" {
@@ -109,8 +114,8 @@ func (t *template) firstOwnSecond(now time.Time) (first time.Time) {
 	return first
 }
 
-// Copy returns a database with the content of the template d, for one run. It refills a used copy
-// if it can, and otherwise creates a database.
+// Copy returns a database for one run, with the content that the test's Setup function has put into
+// d. It resets the database of a finished run if it can, and otherwise creates a database.
 func (d *database) Copy() (op.Store, error) {
 	t := d.frozen
 	if used := t.used.Take(); used != nil {
@@ -126,7 +131,8 @@ func (d *database) Copy() (op.Store, error) {
 	return c, nil
 }
 
-// newCopy creates a database with all of the template's objects and rows.
+// newCopy creates a database for a run, with all objects and rows that the test's Setup function
+// has created.
 func (t *template) newCopy() (*database, error) {
 	c, err := t.source.server.create(t.schema.options)
 	if err != nil {
@@ -155,16 +161,16 @@ func (t *template) newCopy() (*database, error) {
 	return t.adopt(c), nil
 }
 
-// copiedSchema returns the schema that a new copy of the template has, or nil if no copy has been
-// created yet.
+// copiedSchema returns the schema that a run's database has when it is new, or nil if no such
+// database has been created yet.
 func (t *template) copiedSchema() *schema {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return t.copied
 }
 
-// adopt marks c as a copy of the template, gives c the template's layout and aliases, and returns
-// c.
+// adopt records that the run's database c is a copy of t.source, and returns c. It gives c the
+// original's list of schema objects, and the names by which the service calls the original.
 func (t *template) adopt(c *database) *database {
 	c.origin = t
 	c.layout = t.layout
@@ -172,8 +178,8 @@ func (t *template) adopt(c *database) *database {
 	return c
 }
 
-// build creates the given tables in a copy, and inserts the template's rows. It creates the tables'
-// triggers last, so that the inserts do not fire them.
+// build creates the given tables in a run's database, and inserts the rows that the test's Setup
+// function has stored. It creates the tables' triggers last, so that the inserts do not fire them.
 func (t *template) build(exec executor, tables []table) error {
 	var triggers []definition
 	for _, tab := range tables {
@@ -190,12 +196,12 @@ func (t *template) build(exec executor, tables []table) error {
 	return define(exec, triggers)
 }
 
-// errOtherSchema says that a run has changed the schema of its copy, so that the copy cannot be
-// refilled.
+// errOtherSchema says that a run has changed the schema of its database, so that the database
+// cannot be reset for another run.
 var errOtherSchema = errors.New("the schema has changed")
 
-// refill restores a used copy to the content of the template, and returns it with fresh state for
-// another run.
+// refill restores the database of a finished run to the content that the test's Setup function has
+// created, and returns it with fresh state for another run.
 func (t *template) refill(used *database) (*database, error) {
 	stale, err := t.staleTables(used)
 	if err != nil {
@@ -211,8 +217,8 @@ func (t *template) refill(used *database) (*database, error) {
 	})
 }
 
-// staleTables returns the tables of a used copy that may differ from the tables of a new copy. It
-// returns an error if the schema of the used copy has changed.
+// staleTables returns the tables that a finished run may have changed in its database, used. It
+// returns an error if the run has changed the schema.
 func (t *template) staleTables(used *database) (stale []table, err error) {
 	rows, err := used.Rows()
 	if err != nil {

@@ -76,6 +76,7 @@ func startProgram(program string) (string, error) {
 
 // A temporaryServer is a MySQL or MariaDB server that ends with the test binary.
 type temporaryServer struct {
+	// Server runs the server's programs in a temporary directory, and removes it afterwards.
 	*temporary.Server
 	// program is the path of mysqld or mariadbd.
 	program string

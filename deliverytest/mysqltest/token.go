@@ -51,8 +51,9 @@ func (s script) parts() (parts []part) {
 	return parts
 }
 
-// A part is one statement of a [script], without white space and comments. Its elements point into
-// the script, so an edit through a part changes the script.
+// A part is one SQL statement of a request, as tokens without white space and comments. Its
+// elements point into the request's [script], so an edit through a part changes the SQL that the
+// server gets.
 type part []*sqlscan.Token
 
 // at returns the token at index i, or an empty token if i is out of range.
@@ -83,12 +84,12 @@ func (p part) calls(names ...string) bool {
 	return false
 }
 
-// erase removes the tokens of p from their script.
+// erase blanks out the tokens of p, so that the server does not get them.
 func (p part) erase() {
 	for _, t := range p {
 		*t = sqlscan.Token{}
 	}
 }
 
-// keywords returns a token that puts the given SQL into a script.
+// keywords returns a token that holds the given SQL verbatim, for rewriting a client's request.
 func keywords(sql string) sqlscan.Token { return sqlscan.Token{Kind: sqlscan.Word, Text: sql} }

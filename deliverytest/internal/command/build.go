@@ -1,5 +1,6 @@
-// Package command builds and runs the program of an end-to-end test. The program is built with
-// network isolation, and it is started in such a way that it cannot outlive the test.
+// Package command builds and runs the program of an end-to-end test. The program is compiled so
+// that it can connect only to servers that the test provides, and it is started in such a way that
+// it cannot outlive the test.
 package command
 
 import (
@@ -25,8 +26,8 @@ type Source struct {
 	Path string
 	// Flags holds extra flags for "go build", such as "-tags=integration".
 	Flags []string
-	// MayBeOpen allows a program whose connections the sandbox cannot isolate: a prebuilt binary,
-	// or a program with C code.
+	// MayBeOpen allows a program whose connections cannot be limited to the test's servers: a
+	// prebuilt binary, or a program with C code.
 	MayBeOpen bool
 }
 
@@ -37,7 +38,8 @@ type Binary struct {
 	// Root is the root directory of the module from which the binary was built. It is empty for a
 	// prebuilt binary.
 	Root string
-	// IsSandboxed is true if the binary was built with the network isolation of package sandbox.
+	// IsSandboxed is true if the binary was compiled with the hooks of package sandbox, which let
+	// it connect only to servers that the test provides.
 	IsSandboxed bool
 }
 

@@ -16,9 +16,9 @@ import (
 type Dialect int
 
 const (
-	// Postgres is the dialect of PostgreSQL.
+	// Postgres reads migrations by the rules of PostgreSQL, such as dollar-quoted strings.
 	Postgres Dialect = iota
-	// MySQL is the dialect of MySQL and MariaDB.
+	// MySQL reads migrations by the rules of MySQL and MariaDB, such as names in backticks.
 	MySQL
 )
 
@@ -95,29 +95,32 @@ func up(text string, dialect Dialect) ([]string, error) {
 type splitter struct {
 	// dialect is the SQL dialect of the file.
 	dialect Dialect
-	// delimiter ends a statement in the current section. It is ";" until a DELIMITER command
-	// changes it.
+	// delimiter ends a statement at the current position in the file. It is ";" until a DELIMITER
+	// command changes it.
 	delimiter string
-	// isUp is true if the current section migrates up.
+	// isUp is true while the lines being read apply the migration, and false after an annotation
+	// such as "-- +goose Down".
 	isUp bool
 	// isInBlock is true between the annotations StatementBegin and StatementEnd.
 	isInBlock bool
-	// section holds the lines of the current section that have been read.
+	// section holds the lines read since the last annotation, such as "-- +goose Up", or DELIMITER
+	// command.
 	section strings.Builder
-	// statement holds the text from finished sections that belongs to the next statement.
+	// statement holds the text collected so far for the statement that has not yet ended.
 	statement strings.Builder
 	// statements holds the finished statements.
 	statements []string
 }
 
-// endsInsideToken reports whether the current section so far ends inside a string, a quoted name or
-// a comment.
+// endsInsideToken reports whether the SQL since the last annotation or DELIMITER command ends
+// inside a string, a quoted name or a comment.
 func (s *splitter) endsInsideToken() bool {
 	tokens := s.dialect.scan(s.section.String())
 	return tokens.At(len(tokens) - 1).IsUnterminated
 }
 
-// endSection splits the current section into statements if it migrates up, and starts a new section.
+// endSection splits the SQL since the last annotation or DELIMITER command into statements if it
+// migrates up, and then empties s.section.
 func (s *splitter) endSection() {
 	defer s.section.Reset()
 	if !s.isUp {

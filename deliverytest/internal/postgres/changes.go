@@ -7,17 +7,19 @@ import (
 	"strings"
 )
 
-// This file finds the tables that a run has changed in its copy of the template database, so that
-// the other tables need not be read or refilled.
+// This file finds the tables that a run has changed in its database, so that the other tables need
+// not be read, or reset for the next run.
 //
 // PostgreSQL stores with each row the ID of the transaction that wrote the row. A table is
-// unchanged if it has as many rows as in the template, and no row from a transaction that began
-// after the copy was made. This test also sees the writes of triggers, cascades and functions. The
-// system catalogs are tables too, so the same test shows whether the schema has changed.
+// unchanged if it has as many rows as before the run, and no row from a transaction that began
+// after the run got the database. This test also sees the writes of triggers, cascades and
+// functions. The system catalogs are tables too, so the same test shows whether the schema has
+// changed.
 
-// A relation is a table of a template database: either a table of the service or a system catalog.
+// A relation is a table with which each run's database starts: either a table of the service or a
+// system catalog.
 type relation struct {
-	// oid is PostgreSQL's object ID of the table, which is the same in the template and its copies.
+	// oid is PostgreSQL's object ID of the table, which is the same in each run's database.
 	oid int64
 	// name is the table's name as SQL statements take it, with any necessary schema and quotes.
 	name string
@@ -26,10 +28,10 @@ type relation struct {
 	columns string
 	// isCatalog is true for a system catalog, such as pg_class.
 	isCatalog bool
-	// hasStatistics is true if the query planner knows the table's size. Such a table is not
-	// refilled, because TRUNCATE would make the planner forget the size.
+	// hasStatistics is true if the query planner knows the table's size. Such a table is not reset
+	// for another run, because TRUNCATE would make the planner forget the size.
 	hasStatistics bool
-	// count is the number of rows that the table has in the template.
+	// count is the number of rows that the table has at the start of each run.
 	count int
 }
 
@@ -68,8 +70,7 @@ func (d *database) readRelations() (all []relation, err error) {
 	})
 }
 
-// changed returns the tables and system catalogs of the copy d whose rows differ from the rows in
-// its template.
+// changed returns the tables and system catalogs whose rows the run has changed in its database d.
 func (d *database) changed(tx *sql.Tx) (changed []relation, err error) {
 	all := d.origin.relations
 	err = d.survey(tx, all, func(i, count int, hasNewRow bool) {
@@ -81,10 +82,10 @@ func (d *database) changed(tx *sql.Tx) (changed []relation, err error) {
 }
 
 // survey counts the rows of each relation in all. It calls f with the relation's index, the count,
-// and whether any row was written after the copy d was handed to its run.
+// and whether any row was written after the database d was handed to its run.
 //
-// The counting queries are prepared in groups of 16 tables. Refilling a table makes the server plan
-// each query on that table again, and small groups keep that cheap.
+// The counting queries are prepared in groups of 16 tables. Resetting a table for another run makes
+// the server plan each query on that table again, and small groups keep that cheap.
 func (d *database) survey(tx *sql.Tx, all []relation, f func(i, count int, hasNewRow bool)) error {
 	const part = 16
 	var baseAge int

@@ -11,8 +11,9 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/testdb"
 )
 
-// A database is a PostgreSQL database that the test has created: either the template that Setup
-// fills, or the copy of the template that one run uses. It implements [op.Store].
+// A database is a PostgreSQL database that the test has created: either the template that the
+// test's Setup function fills, or the copy of the template that one run uses. It implements
+// [op.Store].
 type database struct {
 	// server is the server that holds the database.
 	server *server
@@ -20,13 +21,14 @@ type database struct {
 	name string
 	// db is the library's own connection pool for the database. It does not go through a proxy.
 	db *sql.DB
-	// origin is the template from which the database was copied, or nil if the database is not a
-	// copy.
+	// origin describes the database that the test's Setup function has filled, if this database is
+	// a run's copy of it. Otherwise origin is nil.
 	origin *template
-	// frozen is set by Freeze, which turns the database into a template. It is nil before then.
+	// frozen holds what is needed to copy this database for each run. It is nil until Freeze is
+	// called, after the test's Setup function has filled the database.
 	frozen *template
-	// base is the ID of the server's last transaction before this copy was handed to its run. A row
-	// from a later transaction was written by the run.
+	// base is the ID of the server's last transaction before the database was handed to its run. A
+	// row from a later transaction was written by the run.
 	base int64
 	// sessions holds the open client connections of all proxies for the database.
 	sessions testdb.Sessions[*session]
@@ -35,7 +37,7 @@ type database struct {
 	mu sync.Mutex
 	// pids holds the ID of each server process that has served a connection through a proxy.
 	pids map[int32]bool
-	// routines holds the functions and procedures that the database has from its template, and the
+	// routines holds the functions and procedures that the database had before its run, and the
 	// ones that clients have defined since.
 	routines routines
 }
@@ -46,7 +48,7 @@ func (s *server) newDatabase(name string, db *sql.DB) *database {
 	return &database{server: s, name: name, db: db, pids: map[int32]bool{}}
 }
 
-// create creates a database as a copy of the named template database. If template is "", the new
+// create creates a database as a copy of the database named template. If template is "", the new
 // database is empty.
 func (s *server) create(template string) (*database, error) {
 	d := s.newDatabase(s.databases.NewName(), nil)
@@ -91,9 +93,9 @@ func (d *database) spreadSequences() error {
 	return err
 }
 
-// OffsetSequences advances each sequence by 500, so that this copy generates other IDs than the
-// other copies do. The IDs stay within the range that [database.spreadSequences] has given the
-// sequence.
+// OffsetSequences advances each sequence by 500, so that the run that uses d generates other IDs
+// than the other runs do. The IDs stay within the range that [database.spreadSequences] has given
+// the sequence.
 func (d *database) OffsetSequences() error {
 	_, err := d.db.Exec(`SELECT setval(seqrelid, last + 500) FROM (` + sequences + `) s WHERE last <= seqmax - 1000`)
 	return err

@@ -14,22 +14,24 @@ import (
 // A proxy connects the PostgreSQL clients of one process under test to the database of the run, and
 // to no other database. It implements [op.Client].
 type proxy struct {
+	// database is the run's database, to which the proxy connects each client.
 	*database
-	// gate decides which of the process's statements get a fault.
+	// gate is the proxy's interface to the engine, which decides which of the process's statements
+	// get a fault.
 	gate op.Gate
-	// isStandIn is true if the process takes the proxy for a server that its own configuration
-	// names; see [proxy.StandIn].
+	// isStandIn is true if the process dials a database address from its own source or
+	// configuration, and is redirected to the proxy; see [proxy.StandIn].
 	isStandIn atomic.Bool
 }
 
-// Connect returns a proxy through which one process uses d. The proxy asks gate what to do with
-// each statement.
+// Connect returns a proxy through which one process uses d. The proxy asks gate whether to inject a
+// fault into each statement.
 func (d *database) Connect(gate op.Gate, _ *net.TCPAddr) op.Client {
 	return &proxy{database: d, gate: gate}
 }
 
-// urlOf returns the postgres:// URL with which a driver connects to the proxy client, which listens
-// at addr. If client is nil, the URL has no user and no database.
+// urlOf returns the postgres:// URL with which a driver connects to a proxy that listens at addr.
+// client is that proxy. If client is nil, the URL has no user and no database.
 func urlOf(client op.Client, addr string) string {
 	u := url.URL{Scheme: "postgres", Host: addr, RawQuery: "sslmode=disable"}
 	if x, ok := client.(*proxy); ok {

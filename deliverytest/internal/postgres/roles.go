@@ -54,7 +54,8 @@ func (d *database) confineRoles(sql string) (string, error) {
 }
 
 // confine returns the text that the server gets in place of one statement. A statement that creates
-// or changes a role is wrapped in [roleBlock], and a statement that drops a role does nothing.
+// or changes a role is wrapped in [roleBlock], which marks new roles for later removal, and a
+// statement that drops a role does nothing.
 func (d *database) confine(statement sqlscan.Tokens) string {
 	code := statement.WithoutBlanks()
 	verb := verbOf(code)

@@ -8,8 +8,8 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/sqlscan"
 )
 
-// This file decides whether a request that is sent outside a transaction can be held before its
-// commit. To hold a request, the proxy wraps it in a transaction, which works only if the request
+// This file decides whether a request that is sent outside a transaction can be paused before its
+// commit. To pause a request, the proxy wraps it in a transaction, which works only if the request
 // does not end a transaction itself.
 
 // routines has a key for the name of each of the service's procedures and volatile functions, which
@@ -114,7 +114,7 @@ func (r routines) mayCommit(code sqlscan.Tokens) bool {
 }
 
 // canHold reports whether the request with the given code may write, and behaves the same inside a
-// transaction as outside. Only such a request can be wrapped in a transaction and held before its
+// transaction as outside. Only such a request can be wrapped in a transaction and paused before its
 // commit.
 func (r routines) canHold(code sqlscan.Tokens) (mayWrite bool) {
 	for _, s := range code.Statements() {

@@ -54,9 +54,9 @@ func (d *database) inSnapshot(f func(*sql.Tx) error) error {
 	return f(tx)
 }
 
-// readChanges returns the rows of all tables in a copy of a template, but queries only the tables
-// that differ from the template. It returns nil, so that the caller reads all tables, if d is no
-// copy, if the schema has changed, or after any error, which a change of the schema may have
+// readChanges returns the rows of all tables in a run's database, but queries only the tables that
+// the run has changed. It returns nil, so that the caller reads all tables, if d is not a run's
+// database, if the schema has changed, or after any error, which a change of the schema may have
 // caused.
 func (d *database) readChanges() (tables map[string][]string) {
 	if d.origin == nil || d.origin.relations == nil {

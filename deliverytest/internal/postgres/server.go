@@ -32,9 +32,8 @@ const howToStart = `Install PostgreSQL, or start it with
 
 and set ` + Variable + `=postgres://postgres:test@127.0.0.1:5433/postgres`
 
-// New returns the PostgreSQL backend for one test, which gives each of the test's runs its own
-// database. The backend connects to a server, or starts a server, only when the first database is
-// needed.
+// New returns the PostgreSQL support for one test, which gives each of the test's runs its own
+// database. It connects to a server, or starts a server, only when the first database is needed.
 func New() *op.Database {
 	p := &op.Database{Backend: op.Backend{Port: 5432}, URL: urlOf, Connect: connect}
 	op.OnServer(p, open, func(s *server) (op.Server, error) { return s.create("") }, (*server).close)
@@ -66,8 +65,8 @@ type server struct {
 	searchPath string
 	// admin is a connection pool for the database in url. It creates and drops the other databases.
 	admin *sql.DB
-	// presence is a session that stays open while the test runs, to show other tests that the
-	// test's prefix is in use. It also holds the advisory lock on roles.
+	// presence is a session that stays open while the test runs, to show other tests that this
+	// test's databases are in use. It also holds the advisory lock on roles.
 	presence *sql.Conn
 
 	// mu guards usesRoles.

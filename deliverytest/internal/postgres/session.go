@@ -25,8 +25,8 @@ import (
 //
 // The proxy collects a client's messages up to the message after which the client waits: Query, or
 // Sync in the extended protocol. These messages are one request, and the server ends its response
-// to each request with ReadyForQuery. If a request executes a statement, the gate gives a verdict
-// on it:
+// to each request with ReadyForQuery. If a request executes a statement, the engine decides whether
+// to inject a fault, and the proxy carries that out:
 //
 //   - To fail a statement, the proxy sends a query that raises an error in its place, so that the
 //     server itself aborts the transaction. Closing the connection would not work, because
@@ -72,10 +72,11 @@ type exchange struct {
 	// hidden lists the types of the response's messages that the client must not get, one byte
 	// each. For example, "Z" hides ReadyForQuery.
 	hidden string
-	// after reports the complete response to the gate, and returns the gate's verdict on the
-	// response.
+	// after reports the complete response to the engine, and returns the engine's decision whether
+	// the client gets the response or loses its connection.
 	after op.After
-	// verdict receives the result of the call of after.
+	// verdict receives the engine's decision whether the client gets this request's response, once
+	// the response is complete.
 	verdict chan op.Verdict
 }
 
@@ -90,7 +91,7 @@ const (
 )
 
 // serve connects the client to the server, and relays messages until either side closes the
-// connection. It then reports each request that is still pending to the gate as failed.
+// connection. It then reports each request that is still pending to the engine as failed.
 func (s *session) serve() {
 	from := bufio.NewReader(s.client)
 	startup, isOwn, err := s.readStartup(from)
@@ -124,7 +125,7 @@ func (s *session) serve() {
 	s.server.SetReadDeadline(time.Now().Add(10 * time.Second))
 	<-s.responsesEnded
 	s.isInTx.Store(false)
-	s.expect(s.housekeeping(), "") // tells the gate that any open transaction has ended
+	s.expect(s.housekeeping(), "") // tells the engine that any open transaction has ended
 	for len(s.pending) > 0 {
 		s.reportResponse(last)
 		last.Remark = ""
@@ -249,8 +250,9 @@ func (s *session) carryRequests(from *bufio.Reader) {
 	}
 }
 
-// confined returns the Query or Parse message m with its statements about roles replaced; see
-// [database.confineRoles]. sql is the SQL text in m, and at is the offset of that text.
+// confined returns the Query or Parse message m with its statements about roles rewritten so that
+// their effects cannot outlast the tests; see [database.confineRoles]. sql is the SQL text in m,
+// and at is the offset of that text.
 func (s *session) confined(m []byte, at int, sql []byte) ([]byte, error) {
 	text, err := s.proxy.confineRoles(string(sql))
 	if text == string(sql) {
@@ -259,8 +261,9 @@ func (s *session) confined(m []byte, at int, sql []byte) ([]byte, error) {
 	return message(m[0], string(m[5:at])+text+string(m[at+len(sql):])), err
 }
 
-// send asks the gate about a request that executes sql, and carries out the verdict. request holds
-// the client's messages for the request. An error ends the session.
+// send asks the engine whether to inject a fault into a request that executes sql, and then
+// forwards, fails or pauses the request, or drops the connection. request holds the client's
+// messages for the request. An error ends the session.
 func (s *session) send(request []byte, sql string) error {
 	raise := func(first, text string) []byte {
 		return message('Q', first+"DO $$ BEGIN RAISE '"+text+"' USING ERRCODE = 'insufficient_resources'; END $$\x00")
@@ -319,16 +322,17 @@ func (s *session) send(request []byte, sql string) error {
 	}
 }
 
-// housekeeping tells the gate of a request that gets no fault, such as a ping. The caller must call
-// the returned function with the request's response.
+// housekeeping tells the engine of a request that never gets an injected fault, such as a ping. The
+// caller must call the returned function with the request's response.
 func (s *session) housekeeping() op.After {
 	_, after := s.proxy.gate.Before(op.Operation{Kind: op.Housekeeping, Session: s})
 	return after
 }
 
-// hold runs an autocommit request inside a transaction, and commits the transaction only when the
-// call of after has returned. The client sees any error of the commit, and then a single
-// ReadyForQuery, as if there had been no such transaction.
+// hold runs an autocommit request inside a transaction, and commits the transaction only when after
+// has returned. The function after reports the response to the engine, and blocks while the engine
+// delays the commit. The client sees any error of the commit, and then a single ReadyForQuery, as
+// if there had been no such transaction.
 func (s *session) hold(request []byte, after op.After) error {
 	s.expect(op.Unchanged, "12C3Z")
 	x := s.expect(after, "Z")
@@ -374,8 +378,9 @@ func (s *session) write(request []byte, after op.After, hidden string) error {
 }
 
 // carryResponses relays the server's messages to the client, and reports each complete response to
-// the gate. It reads until the server closes the connection, even if the client has gone. If the
-// last, incomplete response has an error, carryResponses returns the trace's remark on that error.
+// the engine, which may inject a fault. It reads until the server closes the connection, even if
+// the client has gone. If the last, incomplete response has an error, carryResponses returns that
+// error's text for the trace.
 func (s *session) carryResponses(from *bufio.Reader) string {
 	to := bufio.NewWriter(s.client)
 	var response op.Response
@@ -430,8 +435,9 @@ func (s *session) carryResponses(from *bufio.Reader) string {
 	}
 }
 
-// reportResponse reports the response of the oldest pending request to the gate, and returns the
-// gate's verdict on that response. It returns Pass if no request is pending.
+// reportResponse reports the response of the oldest pending request to the engine, and returns the
+// engine's decision whether the client gets that response. It returns Pass if no request is
+// pending.
 func (s *session) reportResponse(response op.Response) op.Verdict {
 	s.mu.Lock()
 	if len(s.pending) == 0 {

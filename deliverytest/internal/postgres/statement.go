@@ -12,11 +12,13 @@ import (
 
 // This file says what an SQL request does, as far as its text tells.
 
-// schemaWork matches the shapes of the statements that migration tools send only to PostgreSQL.
+// schemaWork matches the text, without values, of the statements that migration tools send only to
+// PostgreSQL.
 var schemaWork = regexp.MustCompile(`(?i)^(?:COMMENT|DO)\b|pg_catalog|^SELECT current_(?:database|schema)`)
 
-// describe returns the operation for the tokens of a request. A dollar-quoted body counts as code,
-// so "DO $$ BEGIN UPDATE orders ...; END $$" is named "DO orders".
+// describe returns what the engine must know about a request to inject faults, such as its name and
+// whether it writes. A dollar-quoted body counts as code, so "DO $$ BEGIN UPDATE orders ...; END
+// $$" is named "DO orders".
 func describe(tokens sqlscan.Tokens) op.Operation {
 	sent := tokens.WithBodies()
 	withoutStrings := slices.Clone(sent)

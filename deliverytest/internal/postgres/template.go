@@ -14,60 +14,67 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/testdb"
 )
 
-// This file gives each run its own copy of the template database, which Setup has filled.
+// This file gives each run its own copy of the template database, which the test's Setup function
+// has filled.
 //
 // Creating a database takes far longer than a run does. So a used copy is refilled for the next
 // run: each changed table is truncated, and gets the template's rows again, in their original
 // order. A used copy is dropped instead if its schema has changed, or if its rows differ from the
 // template's rows after the refill.
 
-// A template holds what [database.Freeze] has read from the template database, in order to create
-// and refill copies. Only the field refilled changes afterwards.
+// A template holds what [database.Freeze] has read from the database that the test's Setup function
+// has filled, in order to create a copy for each run and to reset used copies. Only the field
+// refilled changes afterwards.
 type template struct {
-	// routines holds the template's functions and procedures that may write.
+	// routines holds the functions and procedures that may write, among those with which each run's
+	// database starts.
 	routines routines
-	// settings holds the statements that give a copy the template's settings; see [readSettings].
+	// settings holds the statements that give a run's database the settings, such as search_path,
+	// of the database that it is copied from; see [readSettings].
 	settings [][2]string
-	// relations lists the template's tables and system catalogs. It is nil if row-level security
-	// makes it impossible to find out which tables a run has changed.
+	// relations lists the tables and system catalogs with which each run's database starts. It is
+	// nil if row-level security makes it impossible to find out which tables a run has changed.
 	relations []relation
-	// rows holds the rows of each table as JSON objects, keyed by the table's name.
+	// rows holds the rows with which each run starts, as JSON objects, keyed by the table's name.
 	rows map[string][]string
-	// arrays holds the rows of each table that can be refilled, as the text of an SQL array. The
-	// key is the table's object ID.
+	// arrays holds the initial rows of each table that can be reset for another run, as the text of
+	// an SQL array. The key is the table's object ID.
 	arrays map[int64]string
 	// referrers maps a table's object ID to the IDs of the tables whose foreign keys refer to that
 	// table.
 	referrers map[int64][]int64
-	// hasTriggers lists the object IDs of the tables with triggers, which a refill must disable.
+	// hasTriggers lists the object IDs of the tables with triggers, which must be disabled while
+	// the tables are reset for another run.
 	hasTriggers []int64
-	// lastValues maps each sequence's object ID to its last value. The map is nil if the template's
-	// copies cannot be refilled.
+	// lastValues maps each sequence's object ID to its last value. The map is nil if a run's
+	// database cannot be reset for another run.
 	lastValues map[int64]sql.NullInt64
 
-	// refilled holds the used copies that have been refilled, and are ready for another run.
+	// refilled holds the databases of finished runs that have been reset to their initial content,
+	// and are ready for another run.
 	refilled testdb.Pool[database]
 }
 
-// maxRefillRows is the largest number of rows that a refill inserts. With more rows, creating a new
-// copy of the database is faster.
+// maxRefillRows is the largest number of rows that are inserted to reset a used database for
+// another run. With more rows, creating a new copy of the database is faster.
 const maxRefillRows = 10000
 
-// spares is a semaphore with an element for each refilled copy that waits for a run, in any test of
-// the binary. It limits the number of these copies, because each keeps a connection to the server
-// open.
+// spares is a semaphore with an element for each used database that has been reset and waits for
+// another run, in any test of the binary. It limits the number of these databases, because each
+// keeps a connection to the server open.
 var spares = make(chan struct{}, 8)
 
-// hindersRefill is the query that reports whether a database has anything that a refill would set
-// off or miss: triggers that are disabled, replica-only, always on or on partitioned tables, event
-// triggers, rules, table inheritance, materialized views or foreign tables.
+// hindersRefill is the query that reports whether a database has anything that resetting its tables
+// for another run would set off or miss: triggers that are disabled, replica-only, always on or on
+// partitioned tables, event triggers, rules, table inheritance, materialized views or foreign
+// tables.
 const hindersRefill = `SELECT
 	EXISTS (SELECT FROM pg_trigger JOIN pg_class c ON c.oid = tgrelid WHERE tgenabled <> 'O' OR NOT tgisinternal AND (relispartition OR relkind = 'p'))
 	OR EXISTS (SELECT FROM pg_class WHERE relkind IN ('m', 'f') OR relkind = 'r' AND (relhasrules OR relhassubclass))
 	OR EXISTS (SELECT FROM pg_event_trigger)`
 
-// Freeze turns d into a template after Setup has filled it. From then on, only Copy and Close may
-// be called on d.
+// Freeze makes d the template of which each run gets a copy, after the test's Setup function has
+// filled d. From then on, only Copy and Close may be called on d.
 func (d *database) Freeze() (err error) {
 	defer d.db.Close() // the server copies a database only if nobody is connected to it
 	t := &template{arrays: map[int64]string{}, referrers: map[int64][]int64{}}
@@ -97,8 +104,9 @@ func (d *database) Freeze() (err error) {
 	return t.prepareRefills(d.db)
 }
 
-// prepareRefills reads what a refill needs from the template database db: the rows of the small
-// tables, and the triggers, sequences and foreign keys.
+// prepareRefills reads from db, the original of each run's database, what is needed to reset a used
+// database for another run: the rows of the small tables, and the triggers, sequences and foreign
+// keys.
 func (t *template) prepareRefills(db *sql.DB) (err error) {
 	var queries []string
 	for _, r := range t.relations {
@@ -144,8 +152,9 @@ func readLastValues(db querier) (map[int64]sql.NullInt64, error) {
 	})
 }
 
-// Copy returns a database with the content of the template d, for one run. It reuses a refilled
-// copy if there is one, and otherwise creates a database.
+// Copy returns a database for one run, with the content that the test's Setup function has put into
+// d. It reuses a finished run's database that has been reset if there is one, and otherwise creates
+// a database.
 func (d *database) Copy() (_ op.Store, err error) {
 	t := d.frozen
 	c := t.takeRefilled()
@@ -163,7 +172,7 @@ func (d *database) Copy() (_ op.Store, err error) {
 	return c, nil
 }
 
-// newCopy creates a database with the content and the settings of the template d.
+// newCopy creates a database for a run, with the content and the settings of d.
 func (d *database) newCopy() (*database, error) {
 	c, err := d.server.create(d.name)
 	if err != nil {
@@ -178,8 +187,9 @@ func (d *database) newCopy() (*database, error) {
 	return c, nil
 }
 
-// Close ends the use of d. If d is a copy that can be refilled, Close keeps it for another run, and
-// otherwise drops it in the background. Closing a template also drops the copies that were kept.
+// Close ends the use of d. If d is a run's database that can be reset, Close keeps it for another
+// run, and otherwise drops it in the background. Closing the template, of which the runs' databases
+// are copies, also drops the kept databases.
 func (d *database) Close() error {
 	if t := d.frozen; t != nil {
 		for _, c := range t.refilled.Close() {
@@ -193,8 +203,8 @@ func (d *database) Close() error {
 	return nil
 }
 
-// keep tries to refill the used copy c and to keep it for another run, and reports whether that has
-// succeeded. If not, the caller must drop c.
+// keep tries to reset c, the database of a finished run, and to keep it for another run, and
+// reports whether that has succeeded. If not, the caller must drop c.
 func (t *template) keep(c *database) (isKept bool) {
 	select {
 	case spares <- struct{}{}:
@@ -210,8 +220,8 @@ func (t *template) keep(c *database) (isKept bool) {
 	return isKept
 }
 
-// takeRefilled removes a refilled copy from the template's pool and returns it, or returns nil if
-// the pool is empty.
+// takeRefilled removes from the pool a used database that has been reset for another run, and
+// returns it. It returns nil if the pool is empty.
 func (t *template) takeRefilled() *database {
 	c := t.refilled.Take()
 	if c != nil {
@@ -220,13 +230,13 @@ func (t *template) takeRefilled() *database {
 	return c
 }
 
-// errNoRefill says that a used copy cannot be restored to the content of its template, and must be
-// dropped.
+// errNoRefill says that the database of a finished run cannot be restored to its initial content,
+// and must be dropped.
 var errNoRefill = errors.New("the copy cannot be refilled")
 
-// refill restores the rows and sequences of the used copy c to their state in the template, and
-// checks the restored rows. It fails if a client is still connected to c, or if the schema or the
-// settings of c have changed.
+// refill restores the rows and sequences of c, the database of a finished run, to their state
+// before the run, and checks the restored rows. It fails if a client is still connected to c, or if
+// the schema or the settings of c have changed.
 func (t *template) refill(c *database) error {
 	clients, err := c.clients()
 	if settings, other := readSettings(c.db); len(clients) > 0 || !slices.Equal(settings, t.settings) || err != nil || other != nil {
@@ -266,9 +276,9 @@ func (t *template) withReferrers(stale []relation) []relation {
 	return stale
 }
 
-// refillTables truncates the tables in stale, and inserts the template's rows with the triggers
-// disabled. It inserts all rows in one statement, because foreign keys are checked at the end of a
-// statement, so that the order of the tables does not matter.
+// refillTables truncates the tables in stale, and inserts the rows with which each run starts, with
+// the triggers disabled. It inserts all rows in one statement, because foreign keys are checked at
+// the end of a statement, so that the order of the tables does not matter.
 func (t *template) refillTables(tx *sql.Tx, stale []relation) error {
 	var names, inserts []string
 	var disable, enable string
@@ -301,7 +311,7 @@ func (t *template) refillTables(tx *sql.Tx, stale []relation) error {
 	return err
 }
 
-// resetSequences sets each sequence that a run has advanced back to its last value in the template.
+// resetSequences sets each sequence that a run has advanced back to its value before the run.
 func (t *template) resetSequences(tx *sql.Tx) error {
 	now, err := readLastValues(tx)
 	maps.DeleteFunc(now, func(oid int64, last sql.NullInt64) bool { return last == t.lastValues[oid] })

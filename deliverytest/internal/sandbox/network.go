@@ -32,14 +32,15 @@ const same = "same"
 // it.
 var nameRange = netip.MustParsePrefix("198.18.0.0/15")
 
-// An Owner is the part of the test that is responsible for a sandboxed program. A [Network] asks it
-// for ports, and tells it about refused connections.
+// An Owner is the code that runs a sandboxed program for a test. It chooses the ports on which the
+// program really listens, and is told of the connections that the sandbox refuses.
 type Owner interface {
 	// Listen returns the local TCP port on which the program really listens when it asks to listen
 	// on port.
 	Listen(port int) int
-	// Refused is called for each connection that the sandbox refuses with the decision [Refuse] or
-	// [Silence].
+	// Refused is called for each connection that the sandbox refuses because the test does not
+	// provide the address. The decision is [Refuse], which fails the test, or [Silence] for
+	// telemetry.
 	Refused(Address, Decision)
 }
 
@@ -220,8 +221,9 @@ func (n *Network) dial(a Address) string {
 }
 
 // sink returns the address of a local UDP socket that receives the datagrams which the program
-// sends to the forbidden address a. The first datagram is reported to the owner, unless decision is
-// [Down]. The result is "" if n is closed or the socket cannot be opened.
+// sends to the forbidden address a. The first datagram is reported as a refused connection, unless
+// decision is [Down], which simulates a server that is down. The result is "" if n is closed or the
+// socket cannot be opened.
 func (n *Network) sink(a Address, decision Decision) string {
 	n.mu.Lock()
 	defer n.mu.Unlock()

@@ -1,5 +1,5 @@
-// Package source finds the line of Go code that has made an operation, so that a trace can show the
-// line next to the operation.
+// Package source finds the line of Go code that has sent an SQL statement or made another call that
+// a trace lists, so that the trace can show the line next to it.
 package source
 
 import (
@@ -21,14 +21,14 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/words"
 )
 
-// An Index maps the text of an operation to its position in the source code. It knows the calls
-// that a test has wrapped, and the SQL strings in the Go files of the test's modules. It is safe
-// for concurrent use.
+// An Index maps the text of an SQL statement or another traced call to its position in the source
+// code. It knows the calls that a test has wrapped, and the SQL strings in the Go files of the
+// test's modules. It is safe for concurrent use.
 type Index struct {
 	// mu guards the fields below.
 	mu sync.Mutex
-	// lines maps an operation's text to its position, such as "store.go:12". The position is "" if
-	// the text occurs on several lines.
+	// lines maps the text of an SQL statement or another traced call to its position, such as
+	// "store.go:12". The position is "" if the text occurs on several lines.
 	lines map[string]string
 	// modules has a key for the root directory of each module. The value is true once the module
 	// has been read.
@@ -81,8 +81,8 @@ func (x *Index) AddProgram(binary, root string) {
 
 // IsWord reports whether text, a part of a URL or of a key, is a fixed word such as "orders",
 // rather than an ID that differs between entities. A random ID can look like a long word, so a word
-// of more than six bytes must also occur in one of the index's binaries. Repeated calls for the
-// same text give the same result.
+// of more than six bytes must also occur in the test binary or a program under test. Repeated calls
+// for the same text give the same result.
 func (x *Index) IsWord(text string) bool {
 	const short = 6
 	return words.PathWord.MatchString(text) && !words.HexLetters.MatchString(text) && (len(text) <= short || x.inCode(text))
@@ -102,9 +102,10 @@ func (x *Index) inCode(text string) bool {
 	return x.isInCode[text]
 }
 
-// AddCall records the source line that makes the operation with the given text, which is the line
-// that has called the caller of AddCall. If that line is in a _test.go file, such as a fake
-// publisher, AddCall prefers a nearby caller on the stack that belongs to the code under test.
+// AddCall records the source line that makes a traced call, such as a publish, under the call's
+// text in the trace. That is the line that has called the caller of AddCall. If that line is in a
+// _test.go file, such as a fake publisher, AddCall prefers a nearby caller on the stack that
+// belongs to the code under test.
 func (x *Index) AddCall(text string) {
 	stack := make([]uintptr, 4)
 	frames := runtime.CallersFrames(stack[:runtime.Callers(3, stack)])
@@ -120,8 +121,8 @@ func (x *Index) AddCall(text string) {
 	x.add(text, at.File, at.Line)
 }
 
-// add records a position for an operation's text. If the text already has another position, add
-// marks the text as ambiguous. The caller must hold x.mu.
+// add records a source position for the text of an SQL statement or another traced call. If the
+// text already has another position, add marks the text as ambiguous. The caller must hold x.mu.
 func (x *Index) add(text, file string, line int) {
 	at := fmt.Sprintf("%s:%d", filepath.Base(file), line)
 	if earlier, isKnown := x.lines[text]; isKnown && earlier != at {
@@ -130,8 +131,9 @@ func (x *Index) add(text, file string, line int) {
 	x.lines[text] = at
 }
 
-// Locate returns the position, such as "store.go:12", of the code that makes the operation with the
-// given text. It returns "" if the index has no position, or several positions, for the text.
+// Locate returns the position, such as "store.go:12", of the code that makes the SQL statement or
+// other traced call with the given text. It returns "" if the index has no position, or several
+// positions, for the text.
 func (x *Index) Locate(text string) string {
 	x.mu.Lock()
 	defer x.mu.Unlock()

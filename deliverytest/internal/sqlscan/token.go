@@ -35,7 +35,7 @@ const (
 
 // A Token is one lexical element of SQL. The zero Token is an empty Space.
 type Token struct {
-	// Kind is the token's lexical class.
+	// Kind says what sort of token this is, such as a word, a string or a comment.
 	Kind Kind
 	// Text is the token as it is written in the input.
 	Text string

@@ -1,4 +1,6 @@
-// Package statement describes an SQL request as an operation, in the same way for each dialect.
+// Package statement works out what fault injection and traces need to know about an SQL request: a
+// name such as "UPDATE orders", a kind such as write or commit, and the text without values. It
+// does so in the same way for PostgreSQL and MySQL.
 package statement
 
 import (
@@ -13,22 +15,24 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/words"
 )
 
-// numberList matches a number or a numbered placeholder, or a list of them such as "$1, $2". A
-// shape leaves these out, because they differ between the rounds of a poll.
+// numberList matches a number or a numbered placeholder, or a list of them such as "$1, $2". They
+// are left out when statements are compared, because they differ between the rounds of a poll.
 var numberList = regexp.MustCompile(`\$?\b\d[\d.]*(?: ?, ?\$?\d[\d.]*)*`)
 
-// schemaWork matches the shape of a statement that migration tools send; see also
+// schemaWork matches the text, without values, of a statement that migration tools send; see also
 // [words.MigrationHistory]. A migration repeats statements, as a poll does, and nothing else tells
 // the two apart while a program starts. If the pattern misses a slow migration, a program without a
-// port can count as started too early, or a program can run out of its Timeout.
+// port can count as started too early, or a program can run out of the time that the test allows
+// it.
 var schemaWork = regexp.MustCompile(`(?i)^(?:CREATE|ALTER|DROP)\b|information_schema`)
 
-// Describe returns the operation for an SQL request. The operation is named after the request's
-// verb and first table, such as "UPDATE orders".
+// Describe returns what the engine must know about an SQL request to inject faults and to trace it.
+// The result is named after the request's verb and first table, such as "UPDATE orders".
 //
 // sent holds the request's tokens, and gives the text for the trace. code holds the same tokens
-// after the dialect has replaced each string, and gives the name, the kind and the shape. The
-// caller sets IsMigration for the migration statements that only its dialect has.
+// after the dialect has replaced each string, and gives the name, the kind (such as write or
+// commit) and the text without values. The caller sets IsMigration for the migration statements
+// that only its dialect has.
 func Describe(sent, code sqlscan.Tokens) op.Operation {
 	line := code.OneLine()
 	verb, _, _ := strings.Cut(strings.TrimLeft(line, "( "), " ")

@@ -12,7 +12,7 @@ import (
 )
 
 // A runner runs the programs of one server, one at a time. Package command ends a program together
-// with the test binary, so a runner needs no watchdog.
+// with the test binary, so a runner needs no extra process for that.
 type runner struct {
 	// command is the latest program, or nil before the first.
 	command *command.Command

@@ -24,28 +24,34 @@ const watchdogScript = `while read -r line; do group=$line; done; ` +
 	`while kill -s 0 -- "-$group"; do n=$((n + 1)); [ $n -le 50 ] || { kill -s KILL -- "-$group"; break; }; sleep 0.1; done; ` +
 	`fi; rm -rf "$2"`
 
-// launchScript is the shell script that writes its process ID to the watchdog's pipe, which is its
-// descriptor 3, and then becomes the program in its arguments. The pipe stays open until the ID is
-// written, so the watchdog learns of the program even if the test binary is killed meanwhile.
+// launchScript is the shell script that writes its process ID to descriptor 3, the pipe to the
+// shell that runs [watchdogScript], and then becomes the program in its arguments. The pipe stays
+// open until the ID is written, so the watchdog learns of the program even if the test binary is
+// killed meanwhile.
 const launchScript = `echo $$ >&3 && exec "$@" 3>&-`
 
-// A runner runs the programs of one server, one at a time, under a watchdog.
+// A runner runs the programs of one server, one at a time, under a watchdog: a shell that ends the
+// running program when the test binary exits.
 type runner struct {
-	// config is the configuration of the server.
+	// config says as which user and with which environment the programs run, and which signal ends
+	// them.
 	config Config
 	// credential identifies the user who runs the programs. It is nil for the current user.
 	credential *syscall.Credential
-	// watchdog is the shell that runs [watchdogScript].
+	// watchdog is the shell that ends the server and removes its directory when the test binary
+	// exits; see [watchdogScript].
 	watchdog *exec.Cmd
-	// pipe is the writing end of the watchdog's input.
+	// pipe is the writing end of the input of the shell that cleans up after the server. When the
+	// pipe closes, that shell ends the server.
 	pipe *os.File
 	// process is the running program, which leads its own process group. It is nil if no program
 	// runs.
 	process *os.Process
 }
 
-// watching has a key for each runner whose watchdog runs. It keeps the garbage collector from
-// closing the runner's pipe, which would make the watchdog end the server.
+// watching has a key for each runner whose watchdog, the shell that cleans up after a server, is
+// running. It keeps the garbage collector from closing the runner's pipe, which would make the
+// watchdog end the server.
 var watching sync.Map
 
 // newRunner chooses the user who runs the programs of a server. It starts no process.
@@ -81,8 +87,9 @@ func (r *runner) shell(script string, args ...string) *exec.Cmd {
 	return cmd
 }
 
-// watch gives dir to the server's user, and starts the watchdog. The watchdog inherits the lock of
-// dir, so no other test removes dir before the server has ended.
+// watch gives dir to the server's user, and starts the watchdog, a shell that ends the server and
+// removes dir when the test binary exits. The watchdog inherits the lock of dir, so no other test
+// removes dir before the server has ended.
 func (r *runner) watch(dir *scratch.Dir) error {
 	if r.credential != nil {
 		if err := os.Chown(dir.Path, int(r.credential.Uid), int(r.credential.Gid)); err != nil {
@@ -161,7 +168,8 @@ func (r *runner) reap(options int) (status string, hasExited bool) {
 	return status, true
 }
 
-// stop kills any running program and the watchdog, and waits until both have exited.
+// stop kills any running program and the shell that would clean up after it, and waits until both
+// have exited.
 func (r *runner) stop() {
 	if r.process != nil {
 		syscall.Kill(-r.process.Pid, syscall.SIGKILL)

@@ -1,13 +1,14 @@
-// Package testdb holds what the PostgreSQL and MySQL backends share to manage the databases of a
-// test and the sessions of their proxies. How a database is copied and refilled differs between the
-// servers, and stays in each backend.
+// Package testdb holds what the packages for PostgreSQL and MySQL share to manage the databases of
+// a test and the sessions of their proxies. How a database is copied, and reset for another run,
+// differs between the servers, and stays in those packages.
 package testdb
 
 import "github.com/deliverylint/deliverylint/deliverytest/internal/op"
 
-// Ask returns the verdict of gate on the statement o, as [op.Gate.Before] does. The returned
-// function gives only Pass, Fail or Cut: it reports any other verdict on the response with
-// [op.RefuseVerdict], and then gives Cut.
+// Ask asks the engine, through gate, whether to inject a fault into the statement o; see
+// [op.Gate.Before]. The returned function asks the same about the server's response. It gives only
+// Pass, Fail or Cut: it reports any other decision as an error with [op.RefuseVerdict], and then
+// gives Cut.
 func Ask(gate op.Gate, o op.Operation) (op.Verdict, op.After) {
 	verdict, after := gate.Before(o)
 	return verdict, func(response op.Response) op.Verdict {

@@ -2,8 +2,8 @@ package testdb
 
 import "sync"
 
-// A Pool keeps the copies of a template database whose runs have ended, because refilling a copy is
-// much faster than creating a new copy. The zero Pool is empty. A Pool is safe for concurrent use.
+// A Pool keeps the databases of finished runs, because resetting a database for another run is much
+// faster than creating a new database. The zero Pool is empty. A Pool is safe for concurrent use.
 type Pool[Database any] struct {
 	// mu guards the fields below.
 	mu sync.Mutex

@@ -17,8 +17,8 @@ const NameStart = "deliverytest_"
 // safe for concurrent use.
 type Registry struct {
 	// Prefix starts each name that NewName returns. It is random, so tests that share a server do
-	// not collide. A backend marks the prefix as in use on the server while its test runs, so that
-	// a later test can find the databases that a killed test has left.
+	// not collide. The PostgreSQL or MySQL code marks the prefix as in use on the server while its
+	// test runs, so that a later test can find the databases that a killed test has left.
 	Prefix string
 
 	// drop drops the named database.

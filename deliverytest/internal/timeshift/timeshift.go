@@ -1,5 +1,6 @@
 // Package timeshift says which stored values count as recent times. To simulate the passing of
-// time, the SQL backends move these values back, so that leases and backoffs expire.
+// time, the packages for PostgreSQL and MySQL move these values back, so that leases and backoffs
+// expire.
 package timeshift
 
 import "time"
