@@ -19,9 +19,10 @@ var _ op.Consumer = (*client)(nil)
 // A client is the Kafka proxy for one process. It records what the process consumes, and which
 // consumer groups the process has joined.
 type client struct {
+	// server is the run's Kafka cluster, to which the proxy forwards the process's requests.
 	*server
 
-	// gate decides which of the process's operations get a fault.
+	// gate is the test engine, which the proxy asks whether to inject a fault into a request.
 	gate op.Gate
 
 	// addr is the address of the proxy, which replaces the broker's address in responses.
@@ -69,9 +70,10 @@ func (c *client) UnusedSubscriptions() []string {
 	})
 }
 
-// missing says what the process must do before the test can send a message to topic, as
-// [op.Delivery.Missing] does. The process must be reading the topic already, because a consumer
-// without a group may start at the newest offset and would skip an earlier message.
+// missing says what the process must do before the test can send a message to topic, such as "read
+// the topic orders", or "" if the process is ready; see [op.Delivery.Missing]. The process must be
+// reading the topic already, because a consumer without a group may start at the newest offset and
+// would skip an earlier message.
 func (c *client) missing(topic string) (string, error) {
 	if topic == "" {
 		return "", errors.New("the Message has no Topic")

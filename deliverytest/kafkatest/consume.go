@@ -131,8 +131,8 @@ func startAtFirst(r *kmsg.OffsetFetchResponse) {
 }
 
 // commit forwards an OffsetCommit request, and records the committed offsets. If the request moves
-// an offset past a message, commit first asks the gate about an acknowledgement: once for all
-// topics with messages from the test, and once for each other topic.
+// an offset past a message, commit first asks the test engine whether this acknowledgement may
+// reach the broker: once for all topics with messages from the test, and once for each other topic.
 func (c *client) commit(x *exchange, request *kmsg.OffsetCommitRequest) ([]byte, error) {
 	offsets := map[string]int64{}
 	var own []string

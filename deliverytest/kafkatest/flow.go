@@ -19,10 +19,11 @@ import (
 // test's messages.
 
 // twinPrefix starts the name of each twin topic. A twin is a hidden topic that gets the service's
-// records for a topic in StopAt.
+// records in place of a topic that the test option StopAt withholds from consumers.
 const twinPrefix = "deliverytest_stopped_"
 
-// isTwin reports whether t is a hidden topic that holds the withheld records of a topic in StopAt.
+// isTwin reports whether t is a hidden topic that holds the records which the test option StopAt
+// withholds from the consumers of another topic.
 func isTwin(t kmsg.MetadataResponseTopic) bool {
 	return t.Topic != nil && strings.HasPrefix(*t.Topic, twinPrefix)
 }
@@ -30,15 +31,15 @@ func isTwin(t kmsg.MetadataResponseTopic) bool {
 // A topicRef identifies a topic as a request or a response does: by its name in older versions of
 // the protocol, and by its ID in newer versions.
 type topicRef struct {
-	// name is the topic's name, or "" if the ID is used.
+	// name is the topic's name, or "" if the request or response identifies the topic by its ID.
 	name string
 
-	// id is the topic's UUID, or zero if the name is used.
+	// id is the topic's UUID, or zero if the request or response identifies the topic by its name.
 	id [16]byte
 }
 
-// twinOf returns the name and the ID of the hidden topic that gets the withheld records of topic.
-// It creates the hidden topic if necessary.
+// twinOf returns the name and the ID of the hidden topic that gets the records which the test
+// option StopAt withholds from the consumers of topic. It creates the hidden topic if necessary.
 func (s *server) twinOf(topic string) (topicRef, error) {
 	// The name has a hash, because the topic's own name may be too long to take a prefix.
 	name := fmt.Sprintf("%s%x", twinPrefix, sha256.Sum256([]byte(topic)))
@@ -56,8 +57,9 @@ func (s *server) twinOf(topic string) (topicRef, error) {
 	return topicRef{name, response.Topics[0].TopicID}, nil
 }
 
-// divert changes a produce request so that the records for topics in StopAt go to hidden twin
-// topics. It returns a function that puts the original topics back into the response.
+// divert changes a produce request so that the records for topics in the test option StopAt go to
+// hidden topics, which no consumer reads. It returns a function that puts the original topics back
+// into the response.
 func (c *client) divert(request *kmsg.ProduceRequest, publishes []*publish) (restore func(*kmsg.ProduceResponse), err error) {
 	isStopped := map[string]bool{}
 	for _, p := range publishes {

@@ -1,7 +1,7 @@
 // Package kafkatest gives the tests of [deliverytest] a Kafka broker.
 //
-// In Start, pass [Addr] to the code under test. If the code is a program that consumes messages,
-// return [Sender] as the handler:
+// In the test's Start function, pass [Addr] to the code under test. If the code is a program that
+// consumes messages, return [Sender] as the handler:
 //
 //	Start: func(p *deliverytest.Process) (deliverytest.Handler[kafkatest.Message], error) {
 //		return kafkatest.Sender(p), p.Run(deliverytest.Program{
@@ -26,10 +26,12 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
-// backend is the Kafka backend. Each run that uses Kafka opens its own in-process cluster.
+// backend tells the test engine Kafka's default port, and how to start a broker. Each run that uses
+// Kafka opens its own in-process cluster.
 var backend = &op.Backend{Name: "Kafka", Port: 9092, Open: open}
 
-// Addr returns the address of the broker for p, in the form 127.0.0.1:PORT. Call it in Start.
+// Addr returns the address of the broker for p, in the form 127.0.0.1:PORT. Call it in the test's
+// Start function.
 //
 // Addr creates the given topics. Any other topic is created when a client asks for the topic's
 // metadata. The Writer of kafka-go does not ask, so list the topics that a Writer writes to.
@@ -47,7 +49,7 @@ func Addr(p *deliverytest.Process, topics ...string) string {
 // A Message is a Kafka record that the test sends to the service.
 //
 // Kafka delivers records with the same Topic and the same non-empty Key to one consumer in order,
-// so Service.Messages does not let two such messages race.
+// so the test method Service.Messages never has two such messages handled at the same time.
 type Message struct {
 	// Topic is the topic to which the record is produced.
 	Topic string
@@ -62,8 +64,8 @@ type Message struct {
 	Body string
 }
 
-// Sender returns the handler for a program that consumes from Kafka. Call it in Start.
-// The handler waits until the program reads the topic, and then produces the message.
+// Sender returns the handler for a program that consumes from Kafka. Call it in the test's Start
+// function. The handler waits until the program reads the topic, and then produces the message.
 func Sender(p *deliverytest.Process) deliverytest.Handler[Message] {
 	host := op.HostOf(p)
 	c, _ := host.Attach(backend)

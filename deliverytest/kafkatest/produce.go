@@ -11,32 +11,34 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
-// This file describes each record of a produce request as an operation. How a client batches
-// records into requests depends on timing, but the number of records does not. A fault at one
-// record applies to the whole request.
+// This file describes each record of a produce request as an operation, a point at which a fault
+// can be injected. How a client batches records into requests depends on timing, but the number of
+// records does not. A fault at one record applies to the whole request.
 
 // A publish is one record of a produce request.
 type publish struct {
+	// Message holds the record's topic, key, headers and value, as the final state shows them.
 	op.Message
 
-	// name is the name of the record's operation, such as "publish orders".
+	// name identifies the publish in scenario names and error messages, such as "publish orders".
 	name op.Name
 
-	// after reports the record's outcome to the gate. It is nil until the gate has been asked about
-	// the record.
+	// after tells the test engine whether the record was stored, and returns the engine's decision
+	// whether the client gets the response. It is nil until the engine has been asked about the
+	// record.
 	after op.After
 
-	// outcome says whether kfake has stored the record.
+	// outcome says whether kfake, the in-process broker, has stored the record.
 	outcome op.Outcome
 
-	// isStopped is true if the record's topic is listed in StopAt, so that no consumer may get the
-	// record.
+	// isStopped is true if the record's topic is listed in the test option StopAt, so that no
+	// consumer may get the record.
 	isStopped bool
 }
 
-// produce asks the gate about the records of a produce request, and carries out the first verdict
-// other than Pass for the whole request. It returns the response for the client, or nil if the
-// client expects none. After an error, the caller closes the connection.
+// produce asks the test engine whether to inject a fault at each record of a produce request, and
+// applies the first such fault to the whole request. It returns the response for the client, or nil
+// if the client expects none. After an error, the caller closes the connection.
 func (c *client) produce(x *exchange, request *kmsg.ProduceRequest) ([]byte, error) {
 	publishes, err := c.decode(request)
 	if err != nil {
@@ -92,8 +94,8 @@ func (c *client) produce(x *exchange, request *kmsg.ProduceRequest) ([]byte, err
 	return response, nil
 }
 
-// store forwards a produce request to kfake, sets the outcome of each publish, and returns the
-// response for the client.
+// store forwards a produce request to kfake, notes in publishes which records kfake has stored, and
+// returns the response for the client.
 func (c *client) store(x *exchange, request *kmsg.ProduceRequest, publishes []*publish) ([]byte, error) {
 	restore, err := c.divert(request, publishes)
 	if err != nil {
@@ -106,7 +108,7 @@ func (c *client) store(x *exchange, request *kmsg.ProduceRequest, publishes []*p
 	})
 }
 
-// decode returns a publish for each record in a produce request.
+// decode returns the records of a produce request, each with its topic, key, headers and value.
 func (c *client) decode(request *kmsg.ProduceRequest) (publishes []*publish, err error) {
 	for _, t := range request.Topics {
 		c.mu.Lock()
@@ -131,8 +133,8 @@ func (c *client) decode(request *kmsg.ProduceRequest) (publishes []*publish, err
 	return publishes, nil
 }
 
-// noteStored sets the outcome of each publish that kfake has stored, according to kfake's response.
-// It also records the new end of each topic.
+// noteStored marks each record in publishes as stored if the broker's response says that it is. It
+// also records the new end offset of each topic.
 func (c *client) noteStored(response *kmsg.ProduceResponse, publishes []*publish) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -248,8 +248,8 @@ func (c *client) metadata(x *exchange, request *kmsg.MetadataRequest) ([]byte, e
 		for i := range r.Brokers {
 			r.Brokers[i].Host, r.Brokers[i].Port = c.addr.IP.String(), int32(c.addr.Port)
 		}
-		// The twins of the topics in StopAt are hidden, because a consumer may subscribe by a
-		// pattern.
+		// Hide the topics that hold the records which the test option StopAt withholds, because a
+		// consumer may subscribe by a pattern.
 		r.Topics = slices.DeleteFunc(r.Topics, isTwin)
 		c.mu.Lock()
 		defer c.mu.Unlock()

@@ -203,6 +203,6 @@ func (l *pipeListener) Close() error {
 	return nil
 }
 
-// Addr returns a placeholder address. No client dials the address, because each proxy replaces it
-// by the proxy's own address in responses.
+// Addr returns a dummy address for the broker. No client dials the address, because each proxy
+// replaces it by the proxy's own address in responses.
 func (l *pipeListener) Addr() net.Addr { return &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1), Port: 1} }

@@ -13,8 +13,8 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 )
 
-// This file adds JetStream's key-value buckets to the final state. A write to a bucket is an
-// operation, but runs are compared only by the values that the bucket holds at the end.
+// This file adds JetStream's key-value buckets to the final state. A write to a bucket can get a
+// fault, but runs are compared only by the values that the bucket holds at the end.
 
 // bucketPrefix starts the subject of each write to a key-value bucket: $KV.BUCKET.KEY.
 const bucketPrefix = "$KV."
@@ -81,8 +81,8 @@ func valueOf(data []byte) any {
 }
 
 // serverFor returns the server that must get a publish to subject, and this connection's upstream
-// connection to that server. Requests about key-value buckets go to the run's first server, and all
-// other publishes go to the process's own server.
+// connection to that server. Requests about key-value buckets go to the run's first server, which
+// holds the buckets of all processes, and all other publishes go to the process's own server.
 func (x *connection) serverFor(subject string) (*server, net.Conn) {
 	isBucketAPI := strings.HasPrefix(subject, "$JS.") && strings.Contains(subject, ".KV_")
 	if x.toBuckets != nil && (bucketOf(subject) != "" || isBucketAPI) {

@@ -21,15 +21,18 @@ var _ op.Consumer = (*client)(nil)
 // A client is the NATS proxy for one process. It records the process's subscriptions, JetStream
 // consumers and unacknowledged messages.
 type client struct {
+	// server is the NATS server to which the proxy forwards the process's commands.
 	*server
 
-	// gate decides which of the process's operations get a fault.
+	// gate is the test engine, which the proxy asks whether to inject a fault into a request.
 	gate op.Gate
 
-	// joining sets host and cluster once, before the process learns the proxy's address.
+	// joining ensures that the fields host and cluster are set only once, before the process learns
+	// the proxy's address.
 	joining sync.Once
 
-	// host is the process that the proxy serves. It is nil in this package's unit tests.
+	// host is the test engine's interface to the process that the proxy serves. The proxy uses it
+	// to add key-value buckets to the final state. It is nil in this package's unit tests.
 	host op.Host
 
 	// cluster is the state that all NATS servers of the run share.
@@ -119,6 +122,7 @@ func (c *client) consumers() []consumer {
 // A reader is the current state of a JetStream consumer, together with the subjects of the
 // consumer's stream.
 type reader struct {
+	// ConsumerInfo holds the consumer's configuration and progress, as the server reports them.
 	*natsd.ConsumerInfo
 
 	// stored holds the subjects that the consumer's stream stores. They may have wildcards.
@@ -184,9 +188,9 @@ func (c *client) missing(subject string) (string, error) {
 	return "", err
 }
 
-// send publishes the test's message m with the given body, as [op.Delivery.Try] does. It uses
-// JetStream if one of the process's consumers takes the subject or the process has ended, and core
-// NATS otherwise.
+// send publishes the test's message m with the given body. It uses JetStream if one of the
+// process's consumers takes the subject or the process has ended, and core NATS otherwise. If m
+// cannot be sent yet, missing says what the process must do first; see [op.Delivery.Try].
 func (c *client) send(m Message, body string) (missing string, err error) {
 	readers, err := c.readers()
 	if err != nil {
@@ -222,8 +226,8 @@ func (c *client) send(m Message, body string) (missing string, err error) {
 }
 
 // sendDirectly publishes the test's message m with core NATS, for a process that subscribes without
-// a stream. If the process has no matching subscription, sendDirectly publishes nothing, and says
-// what is missing.
+// a stream. If the process has no matching subscription, sendDirectly publishes nothing, and
+// returns what the process must do first, such as "subscribe to orders.new".
 func (c *client) sendDirectly(m *nats.Msg) (missing string, err error) {
 	c.mu.Lock()
 	listens := c.listensTo(m.Subject)

@@ -33,8 +33,8 @@ func newCluster(first *server) *cluster {
 	return &cluster{first: first, numbers: map[identity]uint64{}, isShown: map[position]bool{}, last: map[string]uint64{}}
 }
 
-// attach returns the NATS proxy for p and the proxy's address, and joins the proxy to the run's
-// [cluster]. The proxy is nil if the run has ended.
+// attach returns the NATS proxy for p and the proxy's address, and gives the proxy the state that
+// all NATS servers of the run share, the [cluster]. The proxy is nil if the run has ended.
 func attach(p *deliverytest.Process) (*client, string) {
 	host := op.HostOf(p)
 	attached, addr := host.Attach(backend)

@@ -12,7 +12,7 @@ import (
 )
 
 // This file makes the test's duplicate messages look like real redeliveries, and accounts for the
-// waits that the test skips.
+// waits that the test skips, such as a consumer's AckWait before a redelivery.
 
 // hiddenID replaces the header name Nats-Msg-Id on the server when a stream must not deduplicate a
 // message. That is the case for a duplicate that stands for a redelivery, and for a publish that
@@ -100,12 +100,14 @@ type content struct {
 // has sent with an ID is identified by its stream and content, so that its duplicates have the same
 // identity. Any other message is identified by its server and position.
 type identity struct {
+	// position is the message's stream and sequence number. The number is 0 if content is set.
 	position
 
 	// server is the server that stores the message. It is nil if content is set.
 	server *server
 
-	// content is set for a message that the test has sent with an ID.
+	// content holds the subject, ID and body of a message that the test has sent with the header
+	// Nats-Msg-Id. It is zero for any other message.
 	content content
 }
 
@@ -172,8 +174,8 @@ func (s *server) remember(id streamID, window time.Duration) (isForgotten bool) 
 	return isKnown && left == 0
 }
 
-// skip records that the test has skipped a wait of the given length. Each duplicate window that is
-// not longer than the wait counts as over.
+// skip records that the test has skipped a wait of the given length, such as the delay before a
+// redelivery. Each stream's deduplication window that is not longer than the wait counts as over.
 func (s *server) skip(wait time.Duration) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

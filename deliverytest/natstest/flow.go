@@ -14,8 +14,9 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
-// This file implements the test option StopAt. The proxy does not forward a publish to a subject in
-// StopAt, and confirms the publish itself, as the stream would.
+// This file implements the test option StopAt, which lists subjects on which the service's messages
+// must not reach its own consumers. The proxy does not forward a publish to a subject in StopAt,
+// and confirms the publish itself, as the stream would.
 //
 // The message cannot go to the server, because a stream cannot hide a message from its consumers,
 // and dropping the deliveries in the proxy would falsify the consumers' counts.
@@ -23,7 +24,8 @@ import (
 // A flow holds what a server needs to confirm the publishes that the test option StopAt withholds
 // from a stream. It is guarded by server.mu.
 type flow struct {
-	// stopped holds, for each stream, the number of messages that were withheld from the stream.
+	// stopped holds, for each stream, the number of messages that the test option StopAt has
+	// withheld from the stream.
 	stopped map[string]uint64
 
 	// firsts holds the first message with each deduplication ID. A stream drops a later message
@@ -47,14 +49,15 @@ type first struct {
 	// at is when the message was published.
 	at time.Time
 
-	// isStopped is true if StopAt has withheld the message, so that the real stream does not know
-	// the ID.
+	// isStopped is true if the test option StopAt has withheld the message, so that the real stream
+	// does not know the ID.
 	isStopped bool
 }
 
 // checkStoppable ends the run and returns an error if the proxy cannot confirm the publish pkt in
-// place of the stream. That is the case if a header such as Nats-Expected-Last-Sequence makes the
-// outcome depend on the stream's contents.
+// place of the stream, as it must when the test option StopAt withholds the message. That is the
+// case if a header such as Nats-Expected-Last-Sequence makes the outcome depend on the stream's
+// contents.
 func (x *connection) checkStoppable(pkt packet) error {
 	for name := range pkt.headers() {
 		if strings.HasPrefix(name, "Nats-Expected-Last-") {
@@ -75,9 +78,9 @@ func rejects(stream *natsd.StreamDetail, pkt packet) bool {
 }
 
 // pass carries out a publish that gets no fault. It forwards pkt to the server, unless the subject
-// is in StopAt (isStopped) or pkt duplicates a withheld message, in which case the proxy sends the
-// confirmation itself. stream is nil if no stream stores the subject, and pkt then has no reply
-// subject.
+// is in the test option StopAt (isStopped) or pkt duplicates a withheld message, in which case the
+// proxy sends the confirmation itself. stream is nil if no stream stores the subject, and pkt then
+// has no reply subject.
 func (x *connection) pass(pkt packet, stream *natsd.StreamDetail, isStopped bool) error {
 	switch {
 	case stream == nil && isStopped:
@@ -97,8 +100,9 @@ func (x *connection) pass(pkt packet, stream *natsd.StreamDetail, isStopped bool
 }
 
 // admit records a publish to stream with the deduplication ID id, which may be empty. isStopped
-// says whether the subject is in StopAt. If isForStream is true, the real stream must get and
-// confirm the message. Otherwise the proxy must send ack as the confirmation.
+// says whether the test option StopAt withholds the subject's messages from the stream. If
+// isForStream is true, the real stream must get and confirm the message. Otherwise the proxy must
+// send ack as the confirmation.
 func (s *server) admit(stream *natsd.StreamDetail, id string, isStopped bool) (ack jetstream.PubAck, isForStream bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -1,7 +1,7 @@
 // Package natstest gives the tests of [deliverytest] a NATS server with JetStream.
 //
-// In Start, pass [URL] to the code under test. If the code is a program that consumes messages,
-// return [Sender] as the handler:
+// In the test's Start function, pass [URL] to the code under test. If the code is a program that
+// consumes messages, return [Sender] as the handler:
 //
 //	Start: func(p *deliverytest.Process) (deliverytest.Handler[natstest.Message], error) {
 //		return natstest.Sender(p), p.Run(deliverytest.Program{
@@ -16,7 +16,7 @@
 //
 // The final state shows a published message with its subject as the topic, and with its headers and
 // body. The message's ID is the header Nats-Msg-Id, or else a header with a name such as id,
-// message-id or event_id. A write to a key-value bucket is an operation, and the contents of each
+// message-id or event_id. A write to a key-value bucket can get a fault, and the contents of each
 // bucket are a part of the final state, under the name $KV.BUCKET.
 //
 // TLS is not supported.
@@ -29,10 +29,12 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
-// backend is the NATS backend. Each run that uses NATS opens its own in-process server.
+// backend tells the test engine the default port of NATS, and how to start a server. Each run that
+// uses NATS opens its own in-process server.
 var backend = &op.Backend{Name: "NATS", Port: 4222, Open: open}
 
-// URL returns the address of the server for p, in the form nats://127.0.0.1:PORT. Call it in Start.
+// URL returns the address of the server for p, in the form nats://127.0.0.1:PORT. Call it in the
+// test's Start function.
 func URL(p *deliverytest.Process) string {
 	_, addr := attach(p)
 	return "nats://" + addr
@@ -54,8 +56,9 @@ type Message struct {
 	Body string
 }
 
-// Sender returns the handler for a program that consumes from NATS. Call it in Start.
-// The handler waits until the program has subscribed to the subject, and then publishes the message.
+// Sender returns the handler for a program that consumes from NATS. Call it in the test's Start
+// function. The handler waits until the program has subscribed to the subject, and then publishes
+// the message.
 func Sender(p *deliverytest.Process) deliverytest.Handler[Message] {
 	host := op.HostOf(p)
 	c, _ := attach(p)

@@ -23,12 +23,14 @@ import (
 
 // A connection is one proxied connection from a process to NATS.
 type connection struct {
+	// client is the proxy that has accepted the connection. It holds the state that all connections
+	// of the process share.
 	*client
 
 	// conn is the connection to the process.
 	conn net.Conn
 
-	// upstream is the connection to the process's own server.
+	// upstream is the proxy's connection to the NATS server that serves this process.
 	upstream net.Conn
 
 	// toBuckets is the connection to the server that holds the key-value buckets. It is nil if the
@@ -132,8 +134,8 @@ func (c *client) Serve(_ context.Context, conn net.Conn) {
 		x.carryResponses()
 	}()
 	x.carryRequests()
-	// The client has gone, but a stream may still store the client's last publishes. The gate must
-	// learn of their outcomes.
+	// The client has gone, but a stream may still store the client's last publishes. The test
+	// engine must learn whether they were stored.
 	for deadline := time.Now().Add(5 * time.Second); x.isAwaiting() && time.Now().Before(deadline); {
 		time.Sleep(time.Millisecond)
 	}
@@ -174,8 +176,9 @@ const (
 	pullPrefix = "$JS.API.CONSUMER.MSG.NEXT."
 )
 
-// carryRequests reads the client's commands, and forwards them or passes them to the gate. It
-// returns when the client's connection ends or must be closed.
+// carryRequests reads the client's commands, and forwards them to the server. For a publish or an
+// acknowledgement, it first asks the test engine whether to inject a fault. It returns when the
+// client's connection ends or must be closed.
 func (x *connection) carryRequests() {
 	for from := bufio.NewReader(x.conn); ; {
 		pkt, err := readPacket(from)
@@ -267,9 +270,9 @@ func (x *connection) subscribe(pkt packet) error {
 	return nil
 }
 
-// acknowledge handles a client's publish to a JetStream acknowledgement subject. It asks the gate
-// about an acknowledgement or a termination, and reports a negative acknowledgement to the gate as
-// a requeue.
+// acknowledge handles a client's publish to a JetStream acknowledgement subject. It asks the test
+// engine whether an acknowledgement or a termination may reach the server, and reports a negative
+// acknowledgement to the engine as a request for redelivery.
 func (x *connection) acknowledge(pkt packet) error {
 	x.mu.Lock()
 	if real := x.realAckSubjects[pkt.args[0]]; real != "" {
@@ -325,7 +328,7 @@ func (x *connection) carryResponses() {
 }
 
 // responseDelay is how long the proxy withholds a stream's confirmation to inject an ambiguous
-// failure.
+// failure, in which the message is stored but the publisher times out.
 //
 // Closing the connection would not end a client's wait for the confirmation. Only the client's
 // timeout does, which is 5 seconds by default. A client with a timeout above responseDelay gets the

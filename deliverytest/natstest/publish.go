@@ -18,8 +18,8 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
-// This file describes each publish as an operation, and carries out the gate's verdicts on the
-// publish.
+// This file reports each publish to the test engine, and injects the fault that the engine chooses
+// for the publish, if any.
 
 // failureResponse is the JetStream error response that a publish gets when the test makes the
 // publish fail.
@@ -59,8 +59,8 @@ func (pkt packet) message() op.Message {
 	return op.Message{Topic: pkt.args[0], ID: header.Get(jetstream.MsgIDHeader), Body: pkt.body}.WithHeaders(others)
 }
 
-// publish asks the gate about a client's publish, and carries out the verdict. After an error, the
-// caller closes the connection.
+// publish asks the test engine whether to inject a fault into a client's publish, and then forwards
+// the publish or injects the fault. After an error, the caller closes the connection.
 func (x *connection) publish(pkt packet) error {
 	subject := pkt.args[0]
 	reply := strings.Join(pkt.args[1:], "")
@@ -159,18 +159,21 @@ func (x *connection) publish(pkt packet) error {
 // A pendingPublish is a publish that has been forwarded to a stream, and that the stream has not
 // confirmed or rejected yet.
 type pendingPublish struct {
-	// name is the name of the publish operation.
+	// name identifies the publish in error messages, such as "publish orders.paid".
 	name op.Name
 
-	// success is the outcome that the proxy reports to the gate if the stream stores the message.
+	// success is what the proxy tells the test engine if the stream accepts the message: usually
+	// [op.Stored], which adds the message to the final state.
 	success op.Outcome
 
-	// after reports the stream's response to the gate.
+	// after reports the stream's response to the test engine, and returns the engine's decision
+	// whether the client gets the response.
 	after op.After
 }
 
-// finishPublish reports pkt, the stream's response to the publish p, to the gate, and carries out
-// the gate's verdict on the response. It reports whether the client is to get the response now.
+// finishPublish reports pkt, the stream's response to the publish p, to the test engine. If the
+// engine injects a fault, finishPublish delays the response or closes the connection. It reports
+// whether the client is to get the response now.
 func (x *connection) finishPublish(p pendingPublish, pkt packet) bool {
 	response := op.Response{Delay: responseDelay}
 	var stored jetstream.PubAck

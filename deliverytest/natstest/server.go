@@ -65,6 +65,8 @@ type server struct {
 	// wait.
 	windows map[streamID]time.Duration
 
+	// flow records the publishes that the test option StopAt withholds from streams, so that the
+	// proxy can confirm them itself.
 	flow
 }
 
@@ -95,8 +97,8 @@ func open() (_ op.Server, err error) {
 		DontListen: true,
 		NoSigs:     true,
 		NoLog:      true,
-		// While the gate pauses an operation, the client's PONGs wait behind the operation, so the
-		// server must not ping.
+		// While the test engine pauses a publish, the client's PONGs wait behind the publish, so
+		// the server must not ping.
 		PingInterval:       time.Hour,
 		JetStream:          true,
 		StoreDir:           s.dir.Path,

@@ -16,6 +16,8 @@ import (
 
 // A connection is one proxied AMQP connection from a process to RabbitMQ.
 type connection struct {
+	// client is the proxy that has accepted the connection. It holds the state that all connections
+	// of the process share.
 	*client
 
 	// conn is the connection to the process.
@@ -65,12 +67,14 @@ type channel struct {
 	// client until the broker has also confirmed the proxy's own binding.
 	declared *frame
 
+	// confirms records whether the channel is in confirm mode, and which publish waits for the
+	// broker's confirmation.
 	confirms
 }
 
 // A consumer is a client's subscription to a queue, made with basic.consume.
 type consumer struct {
-	// queue is the queue's name as the service knows it, without the run's prefix.
+	// queue is the queue's name as the service knows it, without the prefix that the proxy adds.
 	queue string
 
 	// acks is true if the client acknowledges deliveries itself, and false for automatic
@@ -138,7 +142,7 @@ func (c *client) Serve(ctx context.Context, conn net.Conn) {
 func (x *connection) limitWait() { x.upstream.SetDeadline(time.Now().Add(10 * time.Second)) }
 
 // beat sends a heartbeat to the broker every second until the connection ends. The client's own
-// heartbeats are not forwarded, because they would wait behind an operation that the gate has
+// heartbeats are not forwarded, because they would wait behind a request that the test engine has
 // paused.
 func (x *connection) beat() {
 	ticker := time.NewTicker(time.Second)
@@ -235,8 +239,9 @@ func (x *connection) carryResponses() {
 }
 
 // translate records what the broker's frame f says, and returns the frame that the client gets in
-// its place, without the run's prefix in names. The frame is nil if the client gets nothing. note
-// is a line for the trace, or "". The caller must hold server.mu.
+// its place, without the prefix that the proxy adds to the names of queues and exchanges. The frame
+// is nil if the client gets nothing. note is a line for the trace, or "". The caller must hold
+// server.mu.
 func (x *connection) translate(f frame) (response *frame, note string) {
 	ch := x.channel(f.channel)
 	d := &decoder{rest: f.payload}

@@ -9,8 +9,8 @@ import (
 // This file supports the test option StopAt, which withholds the service's messages for certain
 // topics from all queues.
 //
-// Such a message goes to the anchor exchange, which routes nothing. The proxy must therefore work
-// out from the bindings whether a queue would have taken the message.
+// Such a message goes to the run's [anchor] exchange, which routes nothing. The proxy must
+// therefore work out from the bindings whether a queue would have taken the message.
 
 // hasExchange reports whether the named exchange is built in, or the service has declared it. A
 // publish to any other exchange makes the broker close the channel. The caller must hold s.mu.

@@ -410,7 +410,7 @@ type header struct {
 	// bodySize is the total size of the message's body, in bytes.
 	bodySize uint64
 
-	// headers holds the message's headers.
+	// headers holds the AMQP property headers, a table of named values such as x-death.
 	headers table
 
 	// before holds the bytes of the frame's payload that precede the headers table.
@@ -428,19 +428,19 @@ type header struct {
 	// expiration is the message's time to live in milliseconds, or "" if the message has none.
 	expiration string
 
-	// messageID is the AMQP property message-id.
+	// messageID is the AMQP property message-id, the ID that the publisher has given the message.
 	messageID string
 
-	// contentType is the AMQP property content-type.
+	// contentType is the AMQP property content-type, such as "application/json".
 	contentType string
 
-	// correlationID is the AMQP property correlation-id.
+	// correlationID is the AMQP property correlation-id, which links a response to its request.
 	correlationID string
 
 	// replyTo is the AMQP property reply-to, the name of the queue for a response.
 	replyTo string
 
-	// messageType is the AMQP property type.
+	// messageType is the AMQP property type, the publisher's name for the kind of message.
 	messageType string
 }
 

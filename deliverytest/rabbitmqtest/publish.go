@@ -14,8 +14,8 @@ import (
 // asked for. If the broker returns a message as unroutable, the test assumes that the queue of
 // another service would take the message, and does not pass the return to the client.
 //
-// A message that gets a fault, or whose topic is in StopAt, goes to the anchor exchange, which
-// routes it to no queue.
+// A message that gets a fault, or whose topic is in the test option StopAt, goes to the run's
+// [anchor] exchange, which routes it to no queue.
 
 // A confirms is the part of a [channel]'s state that tracks publisher confirms.
 type confirms struct {
@@ -39,12 +39,14 @@ type confirms struct {
 
 // A publish is a client's basic.publish that the broker has not confirmed yet.
 type publish struct {
+	// route holds the exchange and the routing key that the client has given the message.
 	route
 
-	// name is the name of the publish operation, such as "publish orders:paid".
+	// name identifies the publish in scenario names and error messages, such as "publish
+	// orders:paid".
 	name op.Name
 
-	// verdict is the gate's verdict on the publish.
+	// verdict is the fault that the test engine injects into the publish, or [op.Pass] for none.
 	verdict op.Verdict
 
 	// isMandatory is true if the client has set the mandatory flag, and so wants an unroutable
@@ -54,8 +56,8 @@ type publish struct {
 	// isReturned is true if the broker has returned the message as unroutable.
 	isReturned bool
 
-	// wouldBeTaken is true if StopAt withholds the message, and a queue would otherwise have taken
-	// the message.
+	// wouldBeTaken is true if the test option StopAt withholds the message, and a queue would
+	// otherwise have taken the message.
 	wouldBeTaken bool
 
 	// tag is the delivery tag that the client expects in the confirmation, or 0 if the client wants
@@ -68,13 +70,14 @@ type publish struct {
 	// confirmed is closed when the broker has responded to the publish, or has closed the channel.
 	confirmed chan struct{}
 
-	// finish reports the publish's outcome to the gate, and returns the gate's verdict on the
-	// response. Later calls only return the same verdict again.
+	// finish tells the test engine whether the publish has taken effect, and returns the engine's
+	// decision whether the client gets the confirmation. Later calls only repeat that decision.
 	finish func() op.Verdict
 }
 
-// publish asks the gate about the basic.publish request r, carries out the verdict, and waits for
-// the broker's confirmation. After an error, the caller closes the connection.
+// publish asks the test engine whether to inject a fault into the basic.publish request r, forwards
+// the request or injects the fault, and waits for the broker's confirmation. After an error, the
+// caller closes the connection.
 func (x *connection) publish(r request) error {
 	const mandatory = 1
 	r.bytes(2)
@@ -161,9 +164,9 @@ func (x *connection) publish(r request) error {
 	return nil
 }
 
-// confirm reports the broker's confirmation of p to the gate, and returns the basic.ack or
-// basic.nack frame for the client. It returns nil if the client wants no confirmation, or if the
-// gate's verdict has closed the connection.
+// confirm reports the broker's confirmation of p to the test engine, and returns the basic.ack or
+// basic.nack frame for the client. It returns nil if the client wants no confirmation, or if an
+// injected fault has closed the connection.
 func (x *connection) confirm(channel uint16, p *publish) *frame {
 	response := p.confirmation
 	switch verdict := p.finish(); verdict {
@@ -228,7 +231,8 @@ func (c *confirms) noteResponse(m method, channel uint16) *frame {
 	return nil
 }
 
-// outcome returns the outcome of the publish for the gate. The caller must hold server.mu.
+// outcome reports whether the published message was stored in a queue, was dropped, or matched no
+// queue and so counts as forwarded to another service. The caller must hold server.mu.
 func (p *publish) outcome() op.Outcome {
 	switch {
 	case p.verdict != op.Pass, p.confirmation != basicAck:

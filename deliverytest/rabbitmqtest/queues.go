@@ -70,8 +70,9 @@ type ledger struct {
 	// due is the number of deliveries that the test still expects the broker to make.
 	due int
 
-	// dueSince is when the test first found that only the deliveries in due were outstanding. It is
-	// reset to zero whenever due changes.
+	// dueSince is when the test first found the queues empty and all messages acknowledged,
+	// although it still expected the deliveries that the field due counts. It is reset to zero
+	// whenever due changes.
 	dueSince time.Time
 
 	// dead is the number of messages that the test has found in dead-letter queues.
@@ -96,9 +97,10 @@ var _ op.Consumer = (*client)(nil)
 
 // A client is the RabbitMQ proxy for one process. It records what the process consumes.
 type client struct {
+	// server is the run's share of the broker, to which the proxy forwards the process's requests.
 	*server
 
-	// gate decides which of the process's operations get a fault.
+	// gate is the test engine, which the proxy asks whether to inject a fault into a request.
 	gate op.Gate
 
 	// The fields below are guarded by server.mu.
@@ -229,8 +231,8 @@ func (c *client) UnusedSubscriptions() (names []string) {
 	return slices.Compact(names)
 }
 
-// missing says what the process must do before the test can send a message, as
-// [op.Delivery.Missing] does. It returns "" once the process consumes from any queue.
+// missing says what the process must do before the test can send a message: "consume from a queue",
+// or "" once the process consumes from any queue; see [op.Delivery.Missing].
 func (c *client) missing() string {
 	if !c.IsSubscribed() {
 		return "consume from a queue"

@@ -4,8 +4,8 @@
 //
 //	amqp://USER:PASSWORD@HOST:PORT/VHOST
 //
-// In Start, pass [URL] to the code under test. If the code is a program that consumes messages,
-// return [Sender] as the handler:
+// In the test's Start function, pass [URL] to the code under test. If the code is a program that
+// consumes messages, return [Sender] as the handler:
 //
 //	Start: func(p *deliverytest.Process) (deliverytest.Handler[rabbitmqtest.Message], error) {
 //		return rabbitmqtest.Sender(p), p.Run(deliverytest.Program{
@@ -36,12 +36,13 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
-// backend is the RabbitMQ backend. Each run that uses RabbitMQ gets its own queues and exchanges on
-// a shared broker.
+// backend tells the test engine RabbitMQ's default port, and how to prepare the broker for a run.
+// Each run that uses RabbitMQ gets its own queues and exchanges on a shared broker.
 var backend = &op.Backend{Name: "RabbitMQ", Port: 5672, Open: open}
 
-// URL returns the address of the broker for p, in the form amqp://guest:guest@127.0.0.1:PORT/.
-// Call it in Start. The service may use any other credentials and virtual host with that port.
+// URL returns the address of the broker for p, in the form amqp://guest:guest@127.0.0.1:PORT/. Call
+// it in the test's Start function. The service may use any other credentials and virtual host with
+// that port.
 func URL(p *deliverytest.Process) string {
 	_, addr := op.HostOf(p).Attach(backend)
 	return "amqp://guest:guest@" + addr + "/"
@@ -59,16 +60,16 @@ type Message struct {
 	// Key is the routing key.
 	Key string
 
-	// ID is the AMQP property message-id.
+	// ID is the AMQP property message-id, by which a consumer may recognize a duplicate.
 	ID string `json:",omitempty"`
 
-	// Type is the AMQP property type.
+	// Type is the AMQP property type, which names the kind of message, such as "order.paid".
 	Type string `json:",omitempty"`
 
-	// CorrelationID is the AMQP property correlation-id.
+	// CorrelationID is the AMQP property correlation-id, which links a response to its request.
 	CorrelationID string `json:",omitempty"`
 
-	// ReplyTo is the AMQP property reply-to.
+	// ReplyTo is the AMQP property reply-to, the name of the queue for a response.
 	ReplyTo string `json:",omitempty"`
 
 	// ContentType is the AMQP property content-type. It defaults to application/json if Body is
@@ -82,9 +83,9 @@ type Message struct {
 	Body string
 }
 
-// Sender returns the handler for a program that consumes from RabbitMQ. Call it in Start. The
-// handler waits until the program has started a consumer and a queue is bound for the message, and
-// then publishes the message.
+// Sender returns the handler for a program that consumes from RabbitMQ. Call it in the test's Start
+// function. The handler waits until the program has started a consumer and a queue is bound for the
+// message, and then publishes the message.
 func Sender(p *deliverytest.Process) deliverytest.Handler[Message] {
 	host := op.HostOf(p)
 	c, _ := host.Attach(backend)

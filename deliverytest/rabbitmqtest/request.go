@@ -10,9 +10,9 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
-// This file forwards a client's requests, and adds the run's prefix to the names of queues and
-// exchanges in them. A method that the proxy does not know ends the run, because the method might
-// name a queue outside the run.
+// This file forwards a client's requests, and adds a prefix that is unique to the run to the names
+// of queues and exchanges in them. An AMQP method that the proxy does not know ends the run,
+// because the method might name a queue outside the run.
 
 // A request is a method frame from a client while the proxy decodes it.
 type request struct {
@@ -62,8 +62,8 @@ func (x *connection) carryRequests() {
 }
 
 // rename returns the frames that the broker gets for the client's request r, whose original frame
-// is f. The frames have the run's prefix in the names of queues and exchanges, and the test's
-// credentials. rename sets r.err if the request cannot be forwarded.
+// is f. The frames have the run's unique prefix in the names of queues and exchanges, and the
+// test's credentials. rename sets r.err if the request cannot be forwarded.
 func (x *connection) rename(r request, f frame) []frame {
 	one := func(payload fields) []frame { return []frame{payload.on(r.channel)} }
 	// Many methods start with a reserved field of two bytes, which start copies.
@@ -175,8 +175,8 @@ func checked(r request, name string, err error) string {
 
 // confineExchange returns the arguments of a declaration, with the argument name set to an exchange
 // of this run. name is x-dead-letter-exchange or alternate-exchange. If the client has given the
-// argument, its value gets the run's prefix. Otherwise the value is the anchor exchange, so that no
-// policy on the broker can route messages out of the run.
+// argument, its value gets the run's prefix. Otherwise the value is the run's [anchor] exchange,
+// which routes nothing, so that no policy on the broker can route messages out of the run.
 func (x *connection) confineExchange(r request, args table, name string) table {
 	real := x.prefix + anchor
 	if given := args.get(name); given != nil {
@@ -212,8 +212,8 @@ func (x *connection) thenBind(r request, bits byte, declaration, binding fields)
 }
 
 // declareExchange records an exchange.declare request, and returns the frames for the broker. The
-// exchange is made auto-delete and is bound to the run's anchor exchange, so that the exchange
-// lasts exactly as long as the run.
+// exchange is made auto-delete and is bound to a helper exchange of the run, the [anchor], so that
+// the exchange lasts exactly as long as the run.
 func (x *connection) declareExchange(r request) []frame {
 	const autoDelete = 4
 	reserved := r.bytes(2)
@@ -282,8 +282,9 @@ func (x *connection) declareQueue(r request) []frame {
 }
 
 // acknowledge handles the client's basic.ack, basic.reject or basic.nack request r, whose original
-// frame is f. It asks the gate first, unless the request requeues the message. It then records
-// which messages are no longer outstanding, and forwards f.
+// frame is f. Unless the request requeues the message, it first asks the test engine whether the
+// request may reach the broker. It then records which messages are no longer outstanding, and
+// forwards f.
 func (x *connection) acknowledge(r request, f frame) error {
 	tag := r.number(8)
 	bits := r.octet()

@@ -18,14 +18,14 @@ import (
 
 // This file isolates a run from everything else on the broker.
 //
-// The name of each queue and exchange gets the run's prefix, and the run has its own copies of the
-// built-in exchanges. A policy on the broker could still route a message out of the run, through a
-// dead-letter exchange or an alternate exchange. An argument of a declaration overrides a policy,
-// so each queue and exchange is declared with such an argument.
+// The name of each queue and exchange gets a prefix that is unique to the run, and the run has its
+// own copies of the built-in exchanges. A policy on the broker could still route a message out of
+// the run, through a dead-letter exchange or an alternate exchange. An argument of a declaration
+// overrides a policy, so each queue and exchange is declared with such an argument.
 //
 // A killed test leaves nothing behind: its queues expire, and its exchanges are deleted
-// automatically when their last binding goes. Until then each exchange is bound to the anchor
-// exchange, which lasts as long as the test's own connection.
+// automatically when their last binding goes. Until then each exchange is bound to a helper
+// exchange, the [anchor], which lasts as long as the test's own connection.
 
 // variable is the name of the environment variable that holds the URL of the broker.
 const variable = "DELIVERYTEST_RABBITMQ"
@@ -38,13 +38,14 @@ const howToStart = `Start a server with
 and set ` + variable + `=amqp://guest:guest@127.0.0.1:5673/`
 
 const (
-	// anchor, after the run's prefix, is the name of an exchange and of an exclusive queue that
-	// last as long as the test's own connection. The anchor exchange routes no messages, and the
-	// bindings to it keep the run's auto-delete exchanges alive.
+	// anchor is the name of a helper exchange and of an exclusive queue that last as long as the
+	// test's own connection. On the broker, the name follows the run's unique prefix. The anchor
+	// exchange routes no messages, and the bindings to it keep the run's auto-delete exchanges
+	// alive.
 	anchor = "(anchor)"
 
-	// nameless, after the run's prefix, is the name of the run's copy of the default exchange,
-	// whose own name is empty.
+	// nameless is the name of the run's copy of the default exchange, whose own name is empty. On
+	// the broker, the name follows the run's unique prefix.
 	nameless = "(default)"
 
 	// deadLetterExchange is the queue argument that names the exchange for rejected and expired
@@ -69,8 +70,8 @@ var builtIn = map[string]string{
 	"amq.match":   "headers",
 }
 
-// A server is one run's share of a real RabbitMQ broker: the queues and exchanges whose names have
-// the run's prefix.
+// A server is one run's share of a real RabbitMQ broker: the queues and exchanges whose names start
+// with a prefix that is unique to the run.
 type server struct {
 	// uri holds the broker's address, credentials and virtual host.
 	uri amqp.URI
@@ -111,14 +112,19 @@ type server struct {
 	// alternate exchange.
 	alternates map[string]string
 
+	// topology records the exchanges and bindings that the service has declared, from which the
+	// proxy predicts which queues get a message.
 	topology
+
+	// ledger counts the messages that are on their way to a queue or a consumer, so that the test
+	// does not take the service for idle too early.
 	ledger
 }
 
 var _ op.DeadLetterCounter = (*server)(nil)
 
-// open connects to the broker that DELIVERYTEST_RABBITMQ names, and declares the anchor queue and
-// exchange of a new run.
+// open connects to the broker that DELIVERYTEST_RABBITMQ names, and declares a new run's helper
+// queue and exchange, which keep the run's other exchanges from being deleted; see [anchor].
 func open() (op.Server, error) {
 	address := os.Getenv(variable)
 	if address == "" {

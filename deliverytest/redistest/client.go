@@ -12,25 +12,27 @@ import (
 
 // A client is the Redis proxy for one process. It serves all connections of the process.
 type client struct {
+	// server is the run's Redis server, to which the proxy forwards the process's commands.
 	*server
 
-	// gate decides which of the process's operations get a fault.
+	// gate is the test engine, which the proxy asks whether to inject a fault into a request.
 	gate op.Gate
 
 	// addr is the address of the proxy, which a cluster client is given as the address of the only
 	// node.
 	addr *net.TCPAddr
 
-	// naming turns the process's keys into key patterns.
+	// naming turns the process's keys into key patterns, such as "lock:*" for "lock:17".
 	naming atomic.Pointer[naming]
 
-	// seedDB is the number of the database that a SELECT passed to [Seed] has selected.
+	// seedDB is the number of the database in which [Seed] creates the test's initial keys. A
+	// SELECT that is passed to Seed changes it.
 	seedDB atomic.Int64
 }
 
 var _ op.Locker = (*client)(nil)
 
-// lockOf returns the values of [op.Operation.Lock] and [op.Operation.Unlocks] for r.
+// lockOf reports which lock r takes or deletes, for [op.Operation.Lock] and [op.Operation.Unlocks].
 //
 // If r tries to take a lock, as with SET NX, lockOf returns the lock's key pattern and false. If r
 // deletes an expiring lock that this process has taken, without checking who holds the lock by now,
@@ -76,8 +78,9 @@ func (s *server) lacksScript(cmd cmd) (bool, error) {
 	return exists.count() == 0, err
 }
 
-// maySeed reports whether this process's calls of [Seed] take effect. They do only for the first
-// process that calls Seed, and only on a server that has started empty rather than as a copy.
+// maySeed reports whether this process's calls of [Seed], which creates the test's initial keys,
+// take effect. They do only for the first process that calls Seed, and only on a server that has
+// started empty rather than as a copy.
 func (c *client) maySeed() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -87,8 +90,9 @@ func (c *client) maySeed() bool {
 	return c.seeder == c
 }
 
-// seed runs one command of [Seed], without asking the gate. It does nothing if another process has
-// seeded the server, or if the server is a copy.
+// seed runs one command that creates the test's initial keys for [Seed], and injects no fault. It
+// does nothing if another process has called Seed first, or if the server is a copy that already
+// has the keys.
 func (c *client) seed(words []string) error {
 	if len(words) == 0 {
 		return errors.New("it needs a command")

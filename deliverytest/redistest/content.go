@@ -28,7 +28,8 @@ type reader struct {
 	more []string
 }
 
-// A module's type has been read with DUMP.
+// readers lists, for each Redis type, the command that reads the whole value of a key. The last
+// element, DUMP, covers all other types, such as the types of modules.
 var readers = []reader{
 	{"string", "GET", nil}, {"hash", "HGETALL", nil}, {"set", "SMEMBERS", nil}, {"list", "LRANGE", []string{"0", "-1"}},
 	{"zset", "ZRANGE", []string{"0", "-1", "WITHSCORES"}}, {"stream", "XRANGE", []string{"-", "+"}}, {"", "DUMP", nil},
@@ -67,8 +68,8 @@ type content struct {
 	deadline time.Time
 }
 
-// contentsOf decodes the replies to the commands of [reading] into the content of each key. sent is
-// a time before the commands were sent, from which the keys' deadlines are computed.
+// contentsOf decodes the replies to the commands of [reading] into the value and the expiry of each
+// key. sent is a time before the commands were sent, from which the keys' deadlines are computed.
 func contentsOf(keys []key, replies []value, sent time.Time) (map[key]content, error) {
 	contents := map[key]content{}
 	for _, k := range keys {
@@ -108,8 +109,8 @@ func encode(row map[string]any) string {
 	return string(encoded)
 }
 
-// jsonOf converts data, the reply of the [reader] for the Redis type typeName, to a value that can
-// be encoded as JSON.
+// jsonOf converts data, the reply to the command that reads a key of the Redis type typeName, such
+// as HGETALL for "hash", to a value that can be encoded as JSON.
 func jsonOf(typeName string, data value) any {
 	switch texts := data.texts(); typeName {
 	case "string":
@@ -147,7 +148,7 @@ func flatten(data value) (texts []string) {
 	return texts
 }
 
-// listOf converts each text with [scalarOf].
+// listOf converts Redis strings to a list of JSON values, in which a text such as "12" is a number.
 func listOf(texts []string) (list []any) {
 	for _, text := range texts {
 		list = append(list, scalarOf(text))

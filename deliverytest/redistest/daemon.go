@@ -35,7 +35,9 @@ var settings = []string{
 
 // A daemon is a running redis-server or valkey-server.
 type daemon struct {
+	// Server manages the server's child process and its temporary directory.
 	*temporary.Server
+
 	// network is "unix" or "tcp".
 	network string
 	// address is the path of the server's socket, or its host and port.

@@ -18,8 +18,8 @@ type key struct {
 // A naming turns Redis keys into key patterns, such as "lock:order:*" for "lock:order:17". Unlike a
 // key, a key pattern is the same in every run.
 type naming struct {
-	// isWord reports whether a part of a key is a fixed word rather than an ID, as [op.Host.IsWord]
-	// does.
+	// isWord reports whether a part of a key is a fixed word such as "order" rather than an ID, as
+	// [op.Host.IsWord] does.
 	isWord func(string) bool
 }
 

@@ -18,26 +18,29 @@ const source = "redis:"
 // each key as the key was last written, even after the key has expired.
 //
 // The server's keyspace notifications tell which keys a request has changed, even if the request is
-// a script that does not declare its keys.
+// a Lua script that does not declare its keys.
 type keyspace struct {
-	// entries holds the record of each key that has been written and not deleted.
+	// entries holds the value, the expiry and the recent use of each key that has been written and
+	// not deleted.
 	entries map[key]entry
 
-	// published holds a row for each message that a script or a transaction has published, by the
-	// name of the row's table. Such a message is not an operation of its own, so the gate does not
-	// record it.
+	// published holds a row for each message that a Lua script or a transaction has published, by
+	// the name of the row's table in the final state. The test engine does not record such a
+	// message itself, because it sees the script or transaction only as a whole.
 	published map[string][]string
 }
 
 // An entry is the proxy's record of one Redis key.
 type entry struct {
+	// content holds the key's value as it was last written, and the time at which the key expires.
 	content
 
 	// keyPattern is the key's pattern, such as "lock:order:*", which names the key's table in the
 	// final state.
 	keyPattern string
 
-	// use says how commands have used the key since the key was last changed.
+	// use says whether a command has read the key, or tried in vain to write it, since the key was
+	// last changed.
 	use use
 
 	// holder is the process that has taken the key as a lock, with SET NX or SETNX. It is nil for
@@ -97,8 +100,8 @@ func (s keyspace) rows() map[string][]string {
 	return tables
 }
 
-// markUsed records that a command has used the given keys in the way u, unless a stronger use is
-// recorded already.
+// markUsed records that a command has used the given keys in the way u: by a read, or by a write
+// that has changed nothing. A read does not replace the record of such a write.
 func (s keyspace) markUsed(keys []key, u use) {
 	for _, k := range keys {
 		if e, exists := s.entries[k]; exists {
@@ -135,8 +138,9 @@ type message struct {
 // are the number of the database and the name of the event.
 var keyEvent = regexp.MustCompile(`^__keyevent@(\d+)__:(.*)$`)
 
-// effectOf returns the effect that is described by the push messages of a connection which
-// subscribes to all channels. It ignores notifications about the expiry of keys.
+// effectOf returns the changed keys and the published messages that pushes reports. pushes holds
+// the push messages of a connection that subscribes to all channels. It ignores notifications about
+// the expiry of keys.
 func effectOf(pushes []value) effect {
 	e := effect{changed: map[key]bool{}, assigned: map[key]bool{}}
 	for _, p := range pushes {
@@ -157,8 +161,9 @@ func effectOf(pushes []value) effect {
 	return e
 }
 
-// record updates s after the process c has made the request r, which may write. did is the
-// request's effect. contents holds the new content of each key that r names or has changed.
+// record updates s after the process c has made the request r, which may write. did says which keys
+// r has changed, and what r has published. contents holds the new value and expiry of each key that
+// r names or has changed.
 func (s keyspace) record(c *client, r request, did effect, contents map[key]content) {
 	now := time.Now()
 	naming := c.naming.Load()

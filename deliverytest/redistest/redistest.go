@@ -1,6 +1,6 @@
 // Package redistest gives the tests of [deliverytest] a Redis or Valkey server.
 //
-// In Start, pass [Addr] to the code under test:
+// In the test's Start function, pass [Addr] to the code under test:
 //
 //	Start: func(p *deliverytest.Process) (deliverytest.Handler[Order], error) {
 //		client := redis.NewClient(&redis.Options{Addr: redistest.Addr(p)})
@@ -11,10 +11,11 @@
 // Each run has its own server. The server's program is redis-server or valkey-server from PATH, or
 // the binary that the environment variable DELIVERYTEST_REDIS_SERVER names.
 //
-// Each command, script and transaction is one operation. The operation's name contains the key
-// pattern of its first key, as in "SET lock:order:*". In a key pattern, a star replaces each part of
-// the key that is not a fixed word, such as an ID. For a key outside database 0, the pattern ends
-// with the number of the database, as in "lock:order:*@2".
+// Each command, Lua script and transaction is one operation, a point at which a fault can be
+// injected. The operation's name contains the key pattern of its first key, as in "SET
+// lock:order:*". In a key pattern, a star replaces each part of the key that is not a fixed word,
+// such as an ID. For a key outside database 0, the pattern ends with the number of the database, as
+// in "lock:order:*@2".
 //
 // The final state has a table for each key pattern, such as "redis:lock:order:*", with a row for each
 // key. To leave out a cache or a counter, list its table in Ignore, as in "redis:cache:*". An expired
@@ -34,10 +35,12 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
-// backend is the Redis backend. Each run that uses Redis starts its own server process.
+// backend tells the test engine Redis's default port, and how to start a server. Each run that uses
+// Redis starts its own server process.
 var backend = &op.Backend{Name: "Redis", Port: 6379, Open: open}
 
-// Addr returns the address of the Redis server for p, in the form 127.0.0.1:PORT. Call it in Start.
+// Addr returns the address of the Redis server for p, in the form 127.0.0.1:PORT. Call it in the
+// test's Start function.
 //
 // The server accepts any credentials, and has the databases 0 to 1023. Once Start has called Addr,
 // a program's connections to port 6379 of any host also go to this server.
@@ -46,8 +49,9 @@ func Addr(p *deliverytest.Process) string {
 	return addr
 }
 
-// Seed runs one Redis command to create the keys that each run starts with, as Setup does for the
-// rows of the database. Call it in Start, once for each command:
+// Seed runs one Redis command to create the keys that each run starts with, as the test's Setup
+// function does for the rows of the database. Call it in the test's Start function, once for each
+// command:
 //
 //	redistest.Seed(p, "HSET", "stock", "apples", "10")
 //

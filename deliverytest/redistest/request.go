@@ -11,7 +11,8 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
-// This file describes Redis requests as operations, and summarizes their replies for the gate.
+// This file describes Redis requests and their replies for the test engine, which records them and
+// decides where to inject faults.
 
 // A request is a unit that Redis runs atomically: a single command, or all commands of a
 // transaction.
@@ -30,13 +31,14 @@ type request struct {
 	isWatching bool
 }
 
-// has reports whether any command of r has the given role.
+// has reports whether any command of r has the given role, such as query or write.
 func (r request) has(role role) bool {
 	return slices.ContainsFunc(r.commands, func(c cmd) bool { return c.role == role })
 }
 
-// role returns the role of r as a whole. A transaction counts as a write if any of its commands
-// writes or publishes, because a PUBLISH is an operation of its own only outside a transaction.
+// role reports whether r as a whole reads, writes, publishes, or touches no data. A transaction
+// counts as a write if any of its commands writes or publishes, because the test engine sees a
+// PUBLISH as a message only outside a transaction.
 func (r request) role() role {
 	switch {
 	case !r.isTx:
@@ -68,8 +70,9 @@ func (r request) takes(k key) bool {
 	return slices.ContainsFunc(r.commands, func(c cmd) bool { return c.takesKey() && c.keys[0] == k })
 }
 
-// operation describes r as an operation, apart from the fields Session, Lock and Unlocks. The
-// operation's text has verbs and keys but no values, because values may be secret.
+// operation returns the description of r from which the test engine traces r and chooses faults. It
+// leaves the fields Session, Lock and Unlocks unset. The text for the trace has verbs and keys but
+// no values, because values may be secret.
 func (r request) operation(n *naming) op.Operation {
 	if r.role() == publish {
 		words := r.commands[0].words
@@ -102,12 +105,12 @@ func (r request) operation(n *naming) op.Operation {
 	return o
 }
 
-// plainVerb returns the verb of c with EVAL in place of EVALSHA, so that a script's operation has
-// the same name whether or not the server had the script cached.
+// plainVerb returns the verb of c with EVAL in place of EVALSHA, so that the call of a Lua script
+// has the same name in scenarios and traces whether or not the server had the script cached.
 func (c cmd) plainVerb() string { return strings.Replace(c.verb, "EVALSHA", "EVAL", 1) }
 
 // describe returns a short text for c without its values, such as "SET lock:1 NX". The text has the
-// verb, the name of any script, each key as formatted by form, and NX for a conditional SET.
+// verb, the name of any Lua script, each key as formatted by form, and NX for a conditional SET.
 func (c cmd) describe(form func(key) string) string {
 	words := []string{c.plainVerb()}
 	if c.isScript() && len(c.words) > 1 {
@@ -122,7 +125,7 @@ func (c cmd) describe(form func(key) string) string {
 	return strings.Join(slices.Compact(words), " ")
 }
 
-// script returns a short name for the script that c runs: the function's name for FCALL, and
+// script returns a short name for the Lua script that c runs: the function's name for FCALL, and
 // otherwise the first seven digits of the script's SHA-1 checksum.
 func (c cmd) script() string {
 	const digits = 7
@@ -137,8 +140,8 @@ func (c cmd) script() string {
 	}
 }
 
-// response summarizes the server's reply to r for the gate. changed is the number of keys that r
-// has changed.
+// response summarizes the server's reply to r for the test engine: whether r has failed, and how
+// much r has found or changed. changed is the number of keys that r has changed.
 func (r request) response(reply value, changed int) op.Response {
 	if reply.isFailure() {
 		return op.Response{HasFailed: true, Remark: "Redis responds: " + state.Short(reply.text)}

@@ -14,7 +14,7 @@ func (c *client) run(through *conn, r request) (reply value, changed int, err er
 	defer c.mu.Unlock()
 	if r.role() != write {
 		if reply, err = through.ask(r.trigger()...); err == nil && r.role() == publish {
-			_, err = c.takeEffect() // Discard the published message, because the gate records it.
+			_, err = c.takeEffect() // Discard the message, which the test engine records itself.
 		}
 		c.markUsed(r.keys(), read)
 		return reply, 0, err

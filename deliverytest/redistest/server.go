@@ -17,35 +17,38 @@ type server struct {
 	// daemon is the running redis-server or valkey-server process.
 	daemon *daemon
 
-	// isCopy is true if the server was made by [server.Copy], and so already has the seeded keys.
+	// isCopy is true if the server was made by [server.Copy], and so already has the test's initial
+	// keys.
 	isCopy bool
 
 	// stop ends the server process. Only its first call has an effect.
 	stop func() error
 
 	// mu guards the fields below. It is also held while a request runs, so that the keyspace
-	// notifications which follow belong to that request. It is never held during a call of the
-	// gate.
+	// notifications which follow belong to that request. It is never held during a call to the test
+	// engine, which may block.
 	mu sync.Mutex
 
 	// admin is the test's own connection. It subscribes to all channels, to get the keyspace
 	// notifications.
 	admin *conn
 
+	// keyspace is the proxy's record of each key's last value, from which the final state is made.
 	keyspace
 
 	// flags caches the flags that COMMAND INFO reports for each verb, such as "write" or
 	// "readonly".
 	flags map[string][]string
 
-	// seeder is the first process that has called [Seed]. The calls of other processes are ignored.
+	// seeder is the first process that has called [Seed] to create the test's initial keys. The
+	// calls of other processes are ignored.
 	seeder *client
 
-	// restores holds the commands that load the data of a frozen server into a copy.
-	// [server.Freeze] sets it.
+	// restores holds the commands that load this server's data into a copy for a later run.
+	// [server.Freeze] sets it before it stops the server.
 	restores [][]string
 
-	// frozen is when [server.Freeze] read the server's data.
+	// frozen is when [server.Freeze] saved the server's data, from which later runs start.
 	frozen time.Time
 }
 
@@ -85,7 +88,8 @@ func start() (*server, error) {
 
 func (s *server) Connect(gate op.Gate, addr *net.TCPAddr) op.Client {
 	c := &client{server: s, gate: gate, addr: addr}
-	// No part of a key counts as a word until attach has supplied the process's own test for words.
+	// Every part of a key counts as an ID until the function attach has supplied [op.Host.IsWord],
+	// which tells fixed words such as "order" from IDs.
 	c.naming.Store(&naming{isWord: func(string) bool { return false }})
 	return c
 }
@@ -122,8 +126,8 @@ func (s *server) Freeze() error {
 	return errors.Join(err, s.stop())
 }
 
-// Copy implements [op.Store]. It starts a new server with the frozen server's keys. Each key gets
-// the time to live that the key had left when Freeze was called.
+// Copy implements [op.Store]. It starts a new server with the keys that [server.Freeze] has saved.
+// Each key gets the time to live that the key had left when Freeze was called.
 func (s *server) Copy() (op.Store, error) {
 	c, err := start()
 	if err != nil {

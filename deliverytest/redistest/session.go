@@ -15,13 +15,15 @@ import (
 
 // This file proxies one connection from a client to Redis.
 //
-// The proxy handles one command at a time, so that each command of a pipeline is an operation of
+// The proxy handles one command at a time, so that each command of a pipeline can get a fault of
 // its own, and replies and push messages keep their order. The commands of a transaction are
-// forwarded at once, because the server only queues them, and the gate decides about the whole
-// transaction at EXEC.
+// forwarded at once, because the server only queues them, and the test engine decides at EXEC
+// whether the whole transaction gets a fault.
 
 // A session is one proxied connection from a process to Redis.
 type session struct {
+	// client is the proxy that has accepted the connection. It holds the state that all connections
+	// of the process share.
 	*client
 
 	// peer is the connection to the process after any TLS has been terminated. The proxy writes
@@ -147,6 +149,7 @@ func (s *session) greet() (*bufio.Reader, error) {
 // A peeked is a connection whose first bytes have already been read into a buffer. Its Read method
 // returns the buffered bytes first.
 type peeked struct {
+	// Conn is the client's connection, which serves all methods other than Read.
 	net.Conn
 
 	// from is the buffered reader of Conn.
@@ -192,7 +195,7 @@ func (s *session) handle(words []string) error {
 		return s.forward(c)
 	}
 	// Whether the script is loaded depends on which process has come first, so an EVALSHA that
-	// fails for this reason is not an operation.
+	// fails for this reason is not reported to the test engine, and gets no fault.
 	if isMissing, err := s.lacksScript(c); err != nil || isMissing {
 		s.reply(value{kind: failure, text: "NOSCRIPT No matching script. Please use EVAL."})
 		return err
@@ -201,9 +204,10 @@ func (s *session) handle(words []string) error {
 	return err
 }
 
-// forward sends a command to the server without asking the gate, and passes the reply to the
-// client. It is for housekeeping commands and for the commands that a transaction queues. It
-// records how the command changes the session, as SELECT, MULTI and WATCH do.
+// forward sends a command to the server without injecting a fault, and passes the reply to the
+// client. It is for commands that neither read nor write data, such as PING, and for the commands
+// that a transaction queues. It records how the command changes the session, as SELECT, MULTI and
+// WATCH do.
 func (s *session) forward(c cmd) error {
 	reply, err := s.backend.ask(c.words...)
 	if err != nil {
@@ -234,8 +238,8 @@ func (s *session) forward(c cmd) error {
 	return nil
 }
 
-// commit handles EXEC: it performs the queued transaction as one operation, and ends the
-// transaction.
+// commit handles EXEC: it runs the queued commands as one request, which may get a fault, and ends
+// the transaction.
 func (s *session) commit() error {
 	tx := s.tx
 	reply, err := s.perform(request{commands: tx.commands, db: tx.db, isTx: true, isWatching: s.isWatching})
@@ -247,8 +251,9 @@ func (s *session) commit() error {
 	return err
 }
 
-// perform asks the gate about r, and carries out the verdicts on the request and on its response.
-// It returns the reply, which the client has been sent unless there is an error.
+// perform runs r on the server, and injects any fault that the test engine chooses for the request
+// or for its response. It returns the reply, which the client has been sent unless there is an
+// error.
 func (s *session) perform(r request) (reply value, err error) {
 	name, verdict, after := s.askGate(r)
 	response := op.Response{HasFailed: true}
@@ -295,12 +300,12 @@ func (s *session) perform(r request) (reply value, err error) {
 // reply. A client that hangs up during a longer pause is assumed to have timed out.
 const shortestTimeout = time.Second
 
-// askGate returns the name of the operation for r, the gate's verdict, and the function that
-// reports the response.
+// askGate asks the test engine whether to inject a fault into r. It returns the name of r, such as
+// "SET lock:*", the engine's decision, and the function that reports the response to the engine.
 //
-// If the client has timed out and hung up while the gate paused r, askGate changes the verdict Pass
-// to Down, so that r does not run. The client retries the request, and the length of a pause must
-// not decide whether the request runs twice.
+// If the client has timed out and hung up while the engine paused r, askGate returns [op.Down] in
+// place of [op.Pass], so that r does not run and the connection is reset. The client retries the
+// request, and the length of a pause must not decide whether the request runs twice.
 func (s *session) askGate(r request) (op.Name, op.Verdict, op.After) {
 	if r.role() == housekeeping {
 		return op.Name{}, op.Pass, op.Unchanged

@@ -11,12 +11,13 @@ import (
 
 // This file classifies Redis commands, and replaces the commands that must not reach the server.
 
-// A role says how the proxy treats a Redis command.
+// A role classifies a Redis command by what it does, such as reading or writing keys. The role
+// decides which faults the command can get.
 type role int
 
 const (
-	// housekeeping is the role of a command that is not an operation and gets no fault, such as
-	// PING or SELECT.
+	// housekeeping is the role of a command that neither reads nor writes data, such as PING or
+	// SELECT. Such a command gets no fault.
 	housekeeping role = iota
 
 	// query is the role of a command that only reads keys.
@@ -41,7 +42,7 @@ type cmd struct {
 	// verb is the first word that the client has sent, in upper case.
 	verb string
 
-	// role says how the proxy treats the command.
+	// role says whether the command reads, writes, publishes, touches no data, or is unsupported.
 	role role
 
 	// db is the number of the database in which the command runs.
@@ -90,8 +91,8 @@ func (s *server) parse(words []string, db int, addr *net.TCPAddr) (c cmd, err er
 	case other != nil:
 		c.words = other
 	case c.verb == "CLIENT", c.verb == "CONFIG":
-		// These stay housekeeping. They are not looked up, because Redis 6 flags all of their
-		// subcommands as "admin".
+		// These commands are forwarded without faults. Their flags are not looked up, because Redis
+		// 6 flags all of their subcommands as "admin".
 	case c.verb == "PUBLISH" || c.verb == "SPUBLISH":
 		if len(words) == 3 {
 			c.role = publish
@@ -212,8 +213,8 @@ func (c cmd) takesKey() bool {
 		c.verb == "SET" && len(c.words) > 3 && slices.ContainsFunc(c.words[3:], isNX))
 }
 
-// use returns how c has used a key that c names but has not changed: contested if c may write, and
-// read otherwise.
+// use returns how c has used a key that c names but has not changed: contested if c is a write,
+// such as a failed SET NX, and read otherwise.
 func (c cmd) use() use {
 	if c.role == write {
 		return contested

@@ -21,8 +21,9 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/words"
 )
 
-// This file describes an HTTP request as an operation, and finds the secrets and the idempotency
-// key in the request.
+// This file describes an HTTP request as an [op.Operation], the form in which the test engine
+// records requests and picks them for faults. It also finds the secrets and the idempotency key in
+// the request.
 
 var (
 	// number matches a short decimal number, such as an amount or a page number.
@@ -33,23 +34,23 @@ var (
 	oauthGrant = regexp.MustCompile(`^(?:client_credentials|password|refresh_token|authorization_code|urn:.*)$`)
 )
 
-// A host is the [op.Server] for one stubbed HTTP API. It describes the requests to the API as
-// operations.
+// A host is one stubbed HTTP API, such as pay.example, in the role of an [op.Server]. It describes
+// the requests to the API for the test engine.
 type host struct {
 	// name is the API's address, in the form HOST or HOST:PORT.
 	name string
 
-	// isWord reports whether a segment of a path is a fixed word rather than an ID, as
-	// [op.Host.IsWord] does.
+	// isWord reports whether a segment of a path is a fixed word such as "orders" rather than an
+	// ID, as [op.Host.IsWord] does.
 	isWord func(string) bool
 }
 
-// describe returns the operation for the request r with the given body, and the request's
-// idempotency key, or "" if the request has none.
+// describe returns the test engine's description of the request r with the given body, and the
+// request's idempotency key, or "" if the request has none.
 //
-// In the operation's name, "ID" replaces each segment of the path that is not a fixed word, as in
-// "GET pay.example/charges/ID". The replaced segments, the query and the body go into the
-// operation's HTTP field.
+// In the operation's name, "ID" replaces each segment of the path that is not a fixed word such as
+// "charges", as in "GET pay.example/charges/ID". The replaced segments, the query and the body go
+// into the operation's HTTP field.
 func (h host) describe(r *http.Request, body []byte) (o op.Operation, key string) {
 	d := description{host: h, fields: map[string]string{}}
 	for name, values := range r.Header {
@@ -101,6 +102,7 @@ func (h host) describe(r *http.Request, body []byte) (o op.Operation, key string
 // A description collects the parameters, idempotency keys and secrets that are found in one HTTP
 // request.
 type description struct {
+	// host is the stubbed HTTP API to which the request goes.
 	host
 
 	// fields holds the variable parts of the URL, under keys such as "(path).2" and "(query).page".
@@ -148,7 +150,8 @@ func (d *description) inspect(name, value string) {
 }
 
 // addField records a variable segment of the path, or a query parameter. Whatever its name, the
-// value also counts as a secret, unless the value is a fixed word, a number or a text with spaces.
+// value also counts as a secret, unless the value is a fixed word such as "orders", a number or a
+// text with spaces.
 func (d *description) addField(name, value string) {
 	d.fields[name] = value
 	if value != "" && !d.isWord(value) && !number.MatchString(value) && !strings.Contains(value, " ") {

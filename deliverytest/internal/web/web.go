@@ -1,5 +1,6 @@
 // Package web is the proxy for stubbed HTTP APIs. It describes the HTTP requests of the code under
-// test as operations, and passes the requests to the test's handler.
+// test as operations, the points at which a fault can be injected, and passes the requests to the
+// test's handler.
 //
 // A request that only reads is one operation. A request that writes is two operations: the call,
 // which can fail, and the response, which can be lost after the call has taken effect.
@@ -24,14 +25,15 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
-// NewBackend returns the backend for the stubbed HTTP API at name, which has the form HOST or
-// HOST:PORT. isWord reports whether a segment of a path is a fixed word, as [op.Host.IsWord] does.
+// NewBackend returns the description from which the test engine starts proxies for the stubbed HTTP
+// API at name, which has the form HOST or HOST:PORT. isWord reports whether a segment of a path is
+// a fixed word such as "orders" rather than an ID, as [op.Host.IsWord] does.
 func NewBackend(name string, isWord func(string) bool) *op.Backend {
 	return &op.Backend{Name: name, IsWeb: true, Open: func() (op.Server, error) { return host{name, isWord}, nil }}
 }
 
 // Handle makes h the handler for the requests that a process sends to a stubbed HTTP API. client is
-// the proxy that [op.Host.Attach] has returned for a backend from [NewBackend].
+// the process's proxy for that API, which [op.Host.Attach] returns for a result of [NewBackend].
 func Handle(process op.Host, client op.Client, h http.Handler) {
 	c := client.(*proxy)
 	keys := process.State("keys of "+c.name, func() (any, func() (any, error)) { return new(sync.Map), nil })
@@ -44,9 +46,10 @@ func (host) Close() error { return nil }
 
 // A proxy is the [op.Client] that serves the requests of one process to one stubbed HTTP API.
 type proxy struct {
+	// host is the stubbed HTTP API that the proxy serves.
 	host
 
-	// gate decides which operations get a fault.
+	// gate is the test engine, which the proxy asks whether to inject a fault into a request.
 	gate op.Gate
 
 	// stub holds the test's handler for the API. [Handle] sets it.
@@ -58,8 +61,9 @@ type stub struct {
 	// handler is the test's handler for the API's requests.
 	handler http.Handler
 
-	// keys maps the name of a request and an idempotency key, as a [2]string, to a *firstUse. All
-	// processes of the run share the map.
+	// keys maps a request's method and URL pattern and its idempotency key, as a [2]string, to a
+	// *firstUse, which holds the first successful response for that key. All processes of the run
+	// share the map.
 	keys *sync.Map
 }
 
@@ -81,6 +85,7 @@ type firstUse struct {
 // A buffered is a connection whose first bytes have already been read into a buffer. Its Read
 // method returns the buffered bytes first.
 type buffered struct {
+	// Conn is the client's connection, which serves all methods other than Read.
 	net.Conn
 
 	// from is the buffered reader of Conn.
@@ -130,8 +135,9 @@ func (x *proxy) Serve(ctx context.Context, conn net.Conn) {
 	}
 }
 
-// exchange asks the gate about a request, carries out the verdicts, and returns the response for
-// the client. It returns nil if the connection must be closed without a response.
+// exchange asks the test engine whether to inject a fault into a request or its response, and
+// returns the response for the client: the stub handler's response, or an injected error. It
+// returns nil if the connection must be closed without a response.
 func (x *proxy) exchange(r *http.Request, body []byte) *httptest.ResponseRecorder {
 	o, key := x.describe(r, body)
 	verdict, after := x.gate.Before(o)
@@ -157,8 +163,8 @@ func (x *proxy) exchange(r *http.Request, body []byte) *httptest.ResponseRecorde
 	return w
 }
 
-// passResponse asks the gate about the response to the HTTP write with the given name, which is an
-// operation of its own. It reports whether the client gets the response.
+// passResponse asks the test engine whether to lose the response to the named HTTP write, which has
+// already been handled. It reports whether the client gets the response.
 func (x *proxy) passResponse(name op.Name) bool {
 	name.IsResponse = true
 	text := name.String()
@@ -170,8 +176,9 @@ func (x *proxy) passResponse(name op.Name) bool {
 	return x.mayRespond(after(op.Response{}), name) && passes
 }
 
-// mayRespond reports whether a verdict on the response to the named operation lets the client get
-// the response. If the result is false, the caller closes the connection instead.
+// mayRespond reports whether verdict, the test engine's decision whether to inject a fault, lets
+// the client get the response to the named request. If the result is false, the caller closes the
+// connection instead.
 func (x *proxy) mayRespond(verdict op.Verdict, name op.Name) bool {
 	switch verdict {
 	case op.Pass:
@@ -184,8 +191,8 @@ func (x *proxy) mayRespond(verdict op.Verdict, name op.Name) bool {
 	}
 }
 
-// errorResponse returns the response for an injected fault: the status 429 for the verdict
-// Throttle, and 503 for Fail.
+// errorResponse returns the response for an injected fault: the status 429 if the fault is
+// [op.Throttle], and 503 if it is [op.Fail].
 func errorResponse(verdict op.Verdict) *httptest.ResponseRecorder {
 	w := httptest.NewRecorder()
 	status := http.StatusServiceUnavailable
@@ -202,8 +209,9 @@ func errorResponse(verdict op.Verdict) *httptest.ResponseRecorder {
 }
 
 // apply passes a request to the test's handler, and returns the handler's response with a summary
-// for the gate. If an earlier request with the same idempotency key has succeeded, apply returns
-// the earlier response and does not call the handler.
+// that tells the test engine whether the request has taken effect. If an earlier request with the
+// same idempotency key has succeeded, apply returns the earlier response and does not call the
+// handler.
 func (x *proxy) apply(o op.Operation, key string, r *http.Request, body []byte) (w *httptest.ResponseRecorder, response op.Response) {
 	p := x.stub.Load()
 	first := new(firstUse)
