@@ -13,11 +13,11 @@ import (
 // This file decides whether an operation passes, fails, waits or ends its process. The callers of
 // its methods hold run.mu, and none of the methods blocks.
 
-// A pendingCrash is an operation that hangs, and at whose end its process will be killed.
+// A pendingCrash is a request that hangs, and at whose end its process will be killed.
 type pendingCrash struct {
-	// name is the name of the operation.
+	// name says what the hanging request does, such as "UPDATE orders".
 	name op.Name
-	// since is the time at which the operation began to hang.
+	// since is the time at which the request began to hang.
 	since time.Time
 }
 
@@ -28,9 +28,9 @@ func (c *pendingCrash) isRetriedBy(o op.Operation, now time.Time) bool {
 	return c != nil && o.Name == c.name && now.Sub(c.since) > idle.Reaction
 }
 
-// admit decides what happens to an operation that has come through a proxy of the given process.
-// The operation is cut if its process has ended. It can meet a fault only if it belongs to the work
-// for a message, and otherwise passes. The caller holds run.mu.
+// admit decides whether to inject a fault into the request o, which has come through a proxy of the
+// given process. The connection is cut if the process has ended. Only a request that is made for a
+// message can get a fault; any other request passes. The caller holds run.mu.
 func (r *run) admit(through *Process, o op.Operation) decision {
 	p := r.actor(through)
 	r.hasCrossed = r.hasCrossed || p != through
@@ -52,10 +52,10 @@ func (r *run) admit(through *Process, o op.Operation) decision {
 	return decision{process: p, verdict: op.Pass}
 }
 
-// admitWork adds the operation o to w, which is the current work of process p, and decides what the
-// faults of the run do to o. The caller holds run.mu.
+// admitWork adds the request o to w, the record of what process p does for its current message, and
+// decides what the faults of the run do to o. The caller holds run.mu.
 func (r *run) admitWork(p *Process, w *work, o op.Operation) decision {
-	// If the processes share their connections, the open transaction may be the rival's.
+	// If the processes share their connections, the open transaction may be the other process's.
 	if mayBeRivalsTx := r.isShared && r.rivals != nil; o.IsOutsideTx && !mayBeRivalsTx {
 		o.Text = judge.OutsideTx + o.Text
 	}
@@ -87,7 +87,8 @@ func (r *run) admitWork(p *Process, w *work, o op.Operation) decision {
 		r.trace.Operation(p.name, o.Text, effect.Remark)
 		d.add(r.pause(p, effect.Lock, takeTurn)...)
 	case effect.Before == op.Hold && !o.Autocommits:
-		// The fault holds an autocommit write, but this time the write is in a transaction.
+		// The fault must delay the commit of an autocommit write, but this time the write is in a
+		// transaction.
 		r.giveUpLocked(judge.Unreached, r.faults.Missed())
 	default: // the operation passes, or its verdict is the whole fault
 		remark = effect.Remark
@@ -97,8 +98,8 @@ func (r *run) admitWork(p *Process, w *work, o op.Operation) decision {
 	return d
 }
 
-// recordProgress records that process p has made the operation o as a part of work w, and that o
-// has met the given effect of a fault. Only a new operation or an injected error restarts the run's
+// recordProgress records that process p has made the request o for the message of w, and that o has
+// met the given effect of a fault. Only a new request or an injected error restarts the run's
 // timeout, so that an endless retry loop times out. The caller holds run.mu.
 func (r *run) recordProgress(p *Process, w *work, o op.Operation, effect fault.Effect, now time.Time) {
 	if o.Kind != op.Ack {
@@ -113,13 +114,13 @@ func (r *run) recordProgress(p *Process, w *work, o op.Operation, effect fault.E
 	}
 }
 
-// traces returns an action that adds a line for an operation of process p to the run's trace.
+// traces returns a deferred update that adds a line for a request of process p to the run's trace.
 func (r *run) traces(p *Process, text, remark string) action {
 	return update(func() { r.trace.Operation(p.name, text, remark) })
 }
 
-// crash begins the crash of process p at the operation o. It returns the actions that let o hang
-// and then kill p. The caller holds run.mu.
+// crash begins the crash of process p at the request o. It returns the waits and updates that let o
+// hang and then kill p. The caller holds run.mu.
 func (r *run) crash(p *Process, o op.Operation, effect fault.Effect, now time.Time) []action {
 	line := r.trace.Operation(p.name, o.Text, effect.Remark)
 	// If the scenario sends the next message during the hang, the operations for that message have
@@ -133,9 +134,9 @@ func (r *run) crash(p *Process, o op.Operation, effect fault.Effect, now time.Ti
 	}))
 }
 
-// pause returns the actions that pause process p in a race: they give the turn to the other
-// process, and then perform takeTurn, which waits for the turn to come back. Unless lock is "", the
-// actions first delete the lock with that name, as if it had expired. The caller holds run.mu.
+// pause returns the actions that pause process p in a race: they let the other process run, and
+// then perform takeTurn, which waits until p may run again. Unless lock is "", the actions first
+// delete the lock with that name, as if it had expired. The caller holds run.mu.
 func (r *run) pause(p *Process, lock string, takeTurn []action) (actions []action) {
 	if lock != "" {
 		links := p.links

@@ -19,8 +19,8 @@ import (
 // signal.
 const pollInterval = 20 * time.Millisecond
 
-// A call is one invocation of the user's code, such as Start or the handler. It runs in a goroutine
-// of its own, since the user's code may panic or never return.
+// A call is one invocation of the user's code, such as the test's Start function or the message
+// handler. It runs in a goroutine of its own, since the user's code may panic or never return.
 type call struct {
 	// name says in error messages what was called, such as "the handler".
 	name string
@@ -28,12 +28,13 @@ type call struct {
 	began time.Time
 	// done is closed when the call has ended.
 	done chan struct{}
-	// err is the result of the call. It may be read only after done is closed.
+	// err is the error that the user's function has returned, or its panic. It may be read only
+	// after done is closed.
 	err error
 }
 
-// A panicError is the result of a [call] that has panicked, or whose goroutine has exited as it
-// does after t.Fatal.
+// A panicError is the error for a function of the user's code that has panicked, or whose goroutine
+// has exited as it does after t.Fatal.
 type panicError struct {
 	// value is the argument of panic as text, without secrets.
 	value string
@@ -114,9 +115,9 @@ func (r *run) prepare(name string, f func() error) error {
 	return r.giveUp(judge.Misuse, name+" fails: "+c.err.Error())
 }
 
-// begin gives process p the turn, and lets p start on work w: either the handling of a message or
-// one round of the relay. It returns the running call without waiting for it. The caller must not
-// hold run.mu.
+// begin lets process p start on w, either the handling of a message or one round of the outbox
+// relay, and makes p the process that may send requests. It returns the running call without
+// waiting for it. The caller must not hold run.mu.
 func (r *run) begin(p *Process, w *work) *call {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -158,7 +159,8 @@ func (r *run) traceDelivery(p *Process, message int) {
 
 // await waits until the call c ends, or until the run ends with a problem such as a timeout. It
 // returns the run's problem, or nil; the call's own error is in c.err. It returns errVerdictKnown
-// if r.isVerdictKnown ends the wait early. The caller must not hold run.mu.
+// if r.isVerdictKnown says early that the scenario has passed or failed. The caller must not hold
+// run.mu.
 func (r *run) await(c *call) error {
 	ticker := time.NewTicker(5 * pollInterval)
 	defer ticker.Stop()
@@ -212,7 +214,8 @@ func (r *run) checkTime(c *call, multiple time.Duration) error {
 
 // whyStuck returns a sentence to append to the message of a timeout, which names the likely reason:
 // a server's own diagnosis, a crash, a database lock or an outage. If none of these applies, it
-// returns otherwise, or "" if no process has had a turn yet. The caller must not hold run.mu.
+// returns otherwise, or "" if no process has been given a message yet. The caller must not hold
+// run.mu.
 func (r *run) whyStuck(otherwise string) string {
 	for _, server := range r.all() {
 		if d, ok := server.(op.Diagnoser); ok {

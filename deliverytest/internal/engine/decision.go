@@ -12,28 +12,30 @@ import (
 // the path of an operation holds run.mu from its first line to its last. Such code makes a
 // [decision], which lists what is to happen, and carryOut then goes through the list.
 
-// A decision says what happens to one operation of the code under test, or to the response to one
-// operation: which waits and updates come first, and which verdict the proxy then gets.
+// A decision says what happens to one request of the code under test, or to its response: which
+// waits and updates come first, and whether the proxy then injects a fault.
 type decision struct {
-	// process is the process whose code has made the operation. If that process ends, each wait in
+	// process is the process whose code has made the request. If that process ends, each wait in
 	// actions ends too.
 	process *Process
-	// actions lists what happens before the proxy gets the verdict, in order.
+	// actions lists, in order, the waits and updates that happen before the proxy is told what to
+	// do with the request.
 	actions []action
-	// verdict is what the proxy gets, unless a [cutIf] action applies.
+	// verdict is what the proxy must do, such as Pass or Fail. A [cutIf] in actions may change it
+	// to Cut.
 	verdict op.Verdict
-	// responseVerdict is the verdict that the operation's response will get.
+	// responseVerdict is what the proxy must do with the server's response, such as Pass or Fail.
 	responseVerdict op.Verdict
-	// onResponse decides about the operation's response. It is called with run.mu held.
-	// If it is nil, the response passes.
+	// onResponse decides whether the server's response waits or gets a fault. It is called with
+	// run.mu held. If it is nil, the response passes.
 	onResponse func(op.Response) decision
 }
 
 // add appends actions to d.
 func (d *decision) add(actions ...action) { d.actions = append(d.actions, actions...) }
 
-// An action is one thing that [run.carryOut] does for a [decision]: an [update], [ioCall], [sleep],
-// [waitWhile], [pollWhile], [awaitTurn] or [cutIf].
+// An action is one thing that [run.carryOut] does while a proxy holds back a request or a response:
+// an [update], [ioCall], [sleep], [waitWhile], [pollWhile], [awaitTurn] or [cutIf].
 type action interface{ isAction() }
 
 type (
@@ -42,25 +44,25 @@ type (
 	// An ioCall is an action that talks to a server or to the operating system. It is called
 	// without run.mu, and may block.
 	ioCall func()
-	// A sleep is an action that holds back an operation for a fixed time, or until its process ends.
+	// A sleep is an action that holds back a request for a fixed time, or until its process ends.
 	sleep time.Duration
-	// A waitWhile holds back the operation while a condition is true. The condition is called with
+	// A waitWhile holds back a request while a condition is true. The condition is called with
 	// run.mu held. It is checked again only when run.changed is signaled, which happens when a
 	// process gets the turn or ends.
 	waitWhile func() bool
-	// A pollWhile holds back the operation while a condition is true, and checks that periodically.
+	// A pollWhile holds back a request while a condition is true, and checks that periodically.
 	pollWhile struct {
-		// condition reports whether the operation must go on waiting. It is called with run.mu held.
+		// condition reports whether the request must go on waiting. It is called with run.mu held.
 		condition func() bool
 		// limit is the longest time to wait, or 0 for no limit.
 		limit time.Duration
 	}
-	// An awaitTurn holds back the operation until its process has the turn. In a race, it also
-	// waits until each statement of the rival has either finished or is blocked by a lock.
-	// The rival is the other process of the race.
+	// An awaitTurn holds back a request until its process is the one that may run. In a race, it
+	// also waits until each statement of the other process has either finished or is blocked by a
+	// lock.
 	awaitTurn struct{}
-	// A cutIf skips the remaining actions and changes the verdict to Cut, if a condition is true.
-	// The condition is called with run.mu held.
+	// A cutIf skips the remaining actions and makes the proxy close the client's connection, if a
+	// condition is true. The condition is called with run.mu held.
 	cutIf func() bool
 )
 
@@ -72,8 +74,8 @@ func (pollWhile) isAction() {}
 func (awaitTurn) isAction() {}
 func (cutIf) isAction()     {}
 
-// carryOut calls decide with r.mu held, and performs the actions of the decision. It returns the
-// decision with its final verdict.
+// carryOut calls decide with r.mu held, and performs the waits and updates that decide has listed
+// for a request. It returns the decision, whose verdict field says what the proxy must then do.
 //
 // carryOut releases r.mu only while an action blocks. If no action blocks, the decision and all
 // its updates are therefore one atomic step.
@@ -113,7 +115,8 @@ func (r *run) carryOut(decide func() decision) decision {
 				if p.hasEnded() || rival == nil || len(rival.sessions) == 0 {
 					break
 				}
-				// A statement of the rival is under way. It may have just got a lock that p released.
+				// A statement of the race's other process is under way. It may have just got a lock
+				// that p released.
 				isBlocked := false
 				unlocked(func() {
 					isBlocked = r.isBlocked(rival)
@@ -136,7 +139,8 @@ func (r *run) carryOut(decide func() decision) decision {
 	return d
 }
 
-// lacksTurn reports whether p is at work on a message while another process has the turn, so that
-// the operations of p must wait. A process that is not at work needs no turn: the relay of an idle
-// program may hold a lock for which the other process of a race waits. The caller holds run.mu.
+// lacksTurn reports whether p is at work on a message while another process is the one that may
+// run, so that the requests of p must wait. A process that is not at work never waits: the relay of
+// an idle program may hold a lock for which the other process of a race waits. The caller holds
+// run.mu.
 func (p *Process) lacksTurn() bool { return p.Phase == idle.Working && p.run.turn != p }

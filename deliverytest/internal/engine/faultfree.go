@@ -15,7 +15,7 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
-// This file makes the template from which each run starts. It also makes and checks the fault-free
+// This file sets up the data from which each run starts. It also makes and checks the fault-free
 // runs, with whose final state each scenario is compared.
 
 // findings holds what the first runs of a test have found out about the service, and what all later
@@ -24,8 +24,9 @@ type findings struct {
 	// profile is what the test has learned about a program's background queries and timing. It is
 	// nil in an in-process test.
 	profile *idle.Profile
-	// isShared is true if one process may use the connections of another process, as happens if
-	// Start stores them in a global variable. The runs of the test then go one at a time.
+	// isShared is true if one process may use the connections of another process, as happens if the
+	// test's Start function stores them in a global variable. The runs of the test then go one at a
+	// time.
 	isShared bool
 	// fixedPort is the port on which the program insists on listening, or 0. If there is such a
 	// port, the runs of the test go one at a time.
@@ -36,20 +37,22 @@ type findings struct {
 	isUnacknowledged bool
 }
 
-// A template is the data that each run starts from: the contents of the stores after Setup and one
-// call of Start.
+// A template is the data that each run starts from: the contents of the databases after the test's
+// Setup function and one call of its Start function.
 type template struct {
-	// stores holds the frozen store of each backend. Each run gets its own copy of each store.
+	// stores holds the databases as they were set up, by the kind of server. They no longer change,
+	// and each run gets its own copy of each.
 	stores map[*op.Backend]op.Store
-	// rows holds the rows of the stores, by table. A final state lists only what differs from these
-	// rows.
+	// rows holds the rows of the databases after the setup, by table. A final state lists only what
+	// differs from these rows.
 	rows map[string][]string
-	// findings holds what the one call of Start has shown about the service.
+	// findings holds what the first call of the test's Start function has shown about the service,
+	// such as a port that it needs.
 	findings
 }
 
-// newTemplate makes a run on empty servers that calls Setup, and starts and stops one process. It
-// returns what the stores then hold, as a template for other runs.
+// newTemplate makes a run on empty servers that calls the test's Setup function, and starts and
+// stops one process. It returns what the stores then hold, as a template for other runs.
 func (t *Test) newTemplate() (*template, error) {
 	r, err := t.newRun(nil)
 	if err != nil {
@@ -82,7 +85,7 @@ func (r *run) setUp() error {
 	if r.Setup == nil {
 		return nil
 	}
-	// newProcess fails only in a run that has a problem, and this run is new.
+	// newProcess fails only in a run that an error has ended, and this run is new.
 	p, _ := r.newProcess()
 	return r.prepare("Setup", func() error { return r.Setup(p) })
 }
@@ -90,8 +93,8 @@ func (r *run) setUp() error {
 // A faultFreeRun records what the service has done in a run that delivers each message once, in
 // order and without faults.
 type faultFreeRun struct {
-	// FaultFreeRun holds the operations for each message, from which package plan derives the
-	// scenarios.
+	// FaultFreeRun holds the service's requests, such as statements and publishes, for each
+	// message, from which package plan derives the scenarios.
 	plan.FaultFreeRun
 	// snapshots holds the state before the first message, followed by the state after each message.
 	snapshots []state.Snapshot
@@ -212,9 +215,9 @@ func (t *Test) deliverInOrder(first int, others ...int) []state.Snapshot {
 	return []state.Snapshot{got}
 }
 
-// learn makes another fault-free run from the given template, with offset sequences. Values that
-// differ from the first fault-free run, such as generated IDs, are replaced by placeholders in all
-// later comparisons.
+// learn makes another fault-free run on a copy of the data in from, with ID sequences that start at
+// other numbers. Values that differ from the first fault-free run, such as generated IDs, are
+// replaced by placeholders in all later comparisons.
 func (t *Test) learn(from *template) error {
 	t.comparedAt = time.Now()
 	var again faultFreeRun
@@ -229,7 +232,7 @@ func (t *Test) learn(from *template) error {
 
 // compareRuns compares a further fault-free run r with the first fault-free run, and learns
 // placeholders for the generated values that differ. again is the record of r, and err is the error
-// of r. If hasSameSeed is true, both runs have started from the same template, and any remaining
+// of r. If hasSameSeed is true, both runs have started from the same data, and any remaining
 // difference is an error.
 func (t *Test) compareRuns(r *run, again faultFreeRun, err error, hasSameSeed bool) error {
 	const advice = "If the service keeps something in a package-level variable, reset that in Start"
@@ -251,12 +254,13 @@ func (t *Test) compareRuns(r *run, again faultFreeRun, err error, hasSameSeed bo
 		t.placeholders.Unorder(d.Source)
 	}
 	if !hasSameSeed {
-		// The other template may have other UUIDs and times, which have no placeholders.
+		// The second call of Setup may have stored other UUIDs and times, which have no
+		// placeholders.
 		return nil
 	}
 	for i, want := range t.snapshots {
 		// A program may still be initializing at the first snapshot, since only the runs that learn
-		// its profile wait for that.
+		// its background queries wait for that.
 		isStarting := i == 0 && t.IsProgram
 		if differences := r.diff(want, again.snapshots[i]); len(differences) > 0 && !isStarting {
 			var patterns []string

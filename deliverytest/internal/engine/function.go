@@ -22,8 +22,8 @@ import (
 // relay directly, and its work is done when they return.
 type function struct{ *run }
 
-// maxRounds is the most rounds that a relay gets to finish its work before the run times out. It
-// leaves room for an outage with a backoff after each attempt.
+// maxRounds is the most rounds that an outbox relay gets to finish its work before the run times
+// out. It leaves room for an outage with a backoff after each attempt.
 const maxRounds = 120
 
 // decide treats each statement and HTTP request as an operation that may meet a fault, since an
@@ -32,8 +32,9 @@ func (f function) decide(p *Process, o op.Operation) (idle.Request, decision) {
 	return idle.Request{Operation: o}, f.admit(p, o)
 }
 
-// workFor returns the work that process p is doing, or nil during Start. It ends the run if the
-// operation o comes while neither the handler nor the relay is running. The caller holds run.mu.
+// workFor returns the record of the message or relay rounds that process p is working on, or nil
+// during the test's Start function. It ends the run if the request o comes while neither the
+// handler nor the relay is running. The caller holds run.mu.
 func (f function) workFor(p *Process, o op.Operation) *work {
 	if p.Phase == idle.Idle {
 		f.giveUpLocked(judge.Misuse, fmt.Sprintf("this operation ran although no handler was running: %s\n"+
@@ -45,13 +46,13 @@ func (f function) workFor(p *Process, o op.Operation) *work {
 		// Some relays publish only after a fault, so the fault-free run has not shown this publish.
 		f.relay.Operations = append(slices.Clip(f.relay.Operations), o)
 	}
-	// During Start there is no work, so the operations of Start meet no faults.
+	// During the test's Start function p.work is nil, so its requests get no faults.
 	return p.work
 }
 
-// hang returns the actions that hold back the operation o during a fault. Only a publish of a
-// process with a real broker is held, for a moment, since only a broker's client may let the
-// handler go on without a response. The caller holds run.mu.
+// hang returns the waits that hold back the request o during a fault. Only a publish of a process
+// with a real broker is held, for a moment, since only a broker's client may let the handler go on
+// without a response. The caller holds run.mu.
 func (f function) hang(p *Process, o op.Operation, _ fault.Hang) []action {
 	if o.Kind == op.Publish && slices.ContainsFunc(p.links, isBroker) {
 		return []action{sleep(idle.Reaction)}
@@ -59,8 +60,8 @@ func (f function) hang(p *Process, o op.Operation, _ fault.Hang) []action {
 	return nil
 }
 
-// task adds the start of work w to the trace, and returns a function that does w in process p. That
-// function calls the handler, or one round of each relay. The caller holds run.mu.
+// task returns a function that makes process p do w: call the handler with a message, or run one
+// round of each outbox relay. It adds the start of w to the trace. The caller holds run.mu.
 func (f function) task(p *Process, w *work) func() error {
 	call := func() error { return p.handle(p.ctx, w.Message) }
 	if relays := p.relays; w.IsRelay {
@@ -102,9 +103,9 @@ func (f function) quiet() time.Duration {
 	return 0
 }
 
-// finish records that the call for work w in process p has returned err, and injects a crash before
-// the acknowledgement if the scenario has one there. It returns the error that a broker would see,
-// which is errEnded if p has crashed first. The caller holds run.mu.
+// finish records that the handler or the relay of process p has returned err, and injects a crash
+// before the acknowledgement if the scenario has one there. It returns the error that a broker
+// would see, which is errEnded if p has crashed first. The caller holds run.mu.
 func (f function) finish(p *Process, w *work, err error) error {
 	switch {
 	case p.hasEnded() && w.hasReturned:
@@ -142,9 +143,9 @@ func (function) mayLease() bool { return true }
 // wait for.
 func (function) awaited([]state.Snapshot) []state.Snapshot { return nil }
 
-// perform does work w in the current process, and starts a process first if none is alive.
-// handlerErr is the error of the handler or the relay, and err is the problem that has ended the
-// run. The caller must not hold run.mu.
+// perform makes the current process do w, the handling of a message or a round of the relay, and
+// starts a process first if none is alive. handlerErr is the error of the handler or the relay, and
+// err is the problem that has ended the run. The caller must not hold run.mu.
 func (f function) perform(w *work) (handlerErr, err error) {
 	p, err := f.liveProcess(nil)
 	if err != nil {
@@ -165,9 +166,9 @@ func (f function) settle(message int, want []state.Snapshot) error {
 	return err
 }
 
-// drain runs rounds of the relay, as work w, until a round does nothing. If want is not nil and the
-// state is then none of the states in want, drain shifts the stored timestamps so that leases and
-// backoffs end, and goes on if that has helped.
+// drain runs rounds of the outbox relay, and records their requests in w, until a round does
+// nothing. If want is not nil and the state is then none of the states in want, drain shifts the
+// stored timestamps so that leases and backoffs end, and goes on if that has helped.
 //
 // ends begins with 0. For each round that has done something, ends then has the number of
 // operations in w at the end of that round. The caller must not hold run.mu.
@@ -208,16 +209,17 @@ func (f function) drain(w *work, want []state.Snapshot) (ends []int, err error) 
 	return ends, err
 }
 
-// hasRelay reports whether Start has registered a relay with [Process.Relay]. The caller must not
-// hold run.mu.
+// hasRelay reports whether the test's Start function has registered an outbox relay with
+// [Process.Relay]. The caller must not hold run.mu.
 func (p *Process) hasRelay() bool {
 	p.run.mu.Lock()
 	defer p.run.mu.Unlock()
 	return len(p.relays) > 0
 }
 
-// race starts a second process, and lets the current process do first while the second process does
-// second. See [run.interleave] for mayMiss and the results. The caller must not hold run.mu.
+// race starts a second process, and lets the current process do first, such as handling a message,
+// while the second process does second. See [run.interleave] for mayMiss and the results. The
+// caller must not hold run.mu.
 func (f function) race(first, second *work, mayMiss bool) (handlerErrs [2]error, err error) {
 	a, err := f.liveProcess(nil)
 	if err != nil {
@@ -230,8 +232,9 @@ func (f function) race(first, second *work, mayMiss bool) (handlerErrs [2]error,
 	return f.interleave(a, b, first, second, mayMiss)
 }
 
-// relayWork calls the handler for the given message, so that the outbox has rows. It returns the
-// work in which the relay will send these rows. The caller must not hold run.mu.
+// relayWork calls the handler for the given message, so that the outbox has rows. It returns an
+// empty record for the rounds in which the relay will send these rows. The caller must not hold
+// run.mu.
 func (f function) relayWork(message int) (*work, error) {
 	_, err := f.perform(handling(message))
 	return relaying(message), err
@@ -318,8 +321,8 @@ func (t *Test) makeFaultFreeRunOfFunction() error {
 		return err
 	}
 	t.kept = append(t.kept, r)
-	// A second process is started, but gets no message. If operations come through the proxies of
-	// the second process, Start keeps its connections in a global variable.
+	// A second process is started, but gets no message. If requests come through the proxies of the
+	// second process, the test's Start function keeps its connections in a global variable.
 	r.isShared = true
 	r.watch.IsUnacknowledged = true
 	if _, err = r.liveProcess(nil); err == nil {
@@ -353,7 +356,7 @@ func (t *Test) makeFaultFreeRunOfFunction() error {
 }
 
 // staleConnection returns an error if the run r seems to have failed because the service still uses
-// a connection from the run that made the template, as happens with a pool in a global variable.
+// a connection from the run that set up the databases, as happens with a pool in a global variable.
 // Otherwise it returns nil.
 func (t *Test) staleConnection(r *run) error {
 	wasReused := func(p *Process) bool {

@@ -14,18 +14,18 @@ import (
 // to the run. admit.go decides whether an operation meets a fault. In both files, the callers of
 // the methods of run hold run.mu, and none of these methods blocks.
 
-// A gate is the [op.Gate] that the proxy between one process and one server asks about each
-// operation.
+// A gate is the engine's side of the proxy between one process and one server. The proxy asks it
+// whether to inject a fault into each request. It implements [op.Gate].
 type gate struct {
 	// Process is the process whose connections the proxy serves.
 	*Process
-	// server is the name of the backend, such as "the database".
+	// server is the name of the server behind the proxy, such as "the database".
 	server string
 }
 
-// Before implements [op.Gate]. It blocks for as long as the operation o must wait, and returns the
-// verdict on o. The proxy must call the returned function with the server's response, and that call
-// may block too.
+// Before implements [op.Gate]. It blocks for as long as the request o must wait, and returns
+// whether to forward o or to inject a fault. The proxy must call the returned function with the
+// server's response, and that call may block too.
 func (g gate) Before(o op.Operation) (op.Verdict, op.After) {
 	r := g.run
 	d := r.carryOut(func() decision { return g.decide(o) })
@@ -37,8 +37,9 @@ func (g gate) Before(o op.Operation) (op.Verdict, op.After) {
 	}
 }
 
-// decide returns what happens to the operation o. It passes o on to the method for its kind: an
-// acknowledgement, a publish, an HTTP request or a statement. The caller holds run.mu.
+// decide returns whether the request o passes, waits or gets a fault. It passes o on to the method
+// for its kind: an acknowledgement, a publish, an HTTP request or a statement. The caller holds
+// run.mu.
 func (g gate) decide(o op.Operation) decision {
 	r := g.run
 	o.Server = g.server
@@ -54,7 +55,7 @@ func (g gate) decide(o op.Operation) decision {
 }
 
 // Note implements [op.Gate]. It adds text, such as "requeues it", to the trace, and counts that as
-// activity of the process. It does nothing before the process's first work or after its end.
+// activity of the process. It does nothing before the process's first message or after its end.
 func (g gate) Note(text string) {
 	g.run.locked(func() {
 		if g.work != nil && !g.hasEnded() {
@@ -74,9 +75,9 @@ func (g gate) Requeued(r op.Requeue) {
 	})
 }
 
-// actor returns the process whose code has made an operation that has come through a proxy of p.
-// That is p itself, unless Start keeps its connections in a global variable; then it is the process
-// that has the turn. The caller holds run.mu.
+// actor returns the process whose code has made a request that has come through a proxy of p. That
+// is p itself, unless the test's Start function keeps its connections in a global variable; then it
+// is the process that is allowed to run at present. The caller holds run.mu.
 func (r *run) actor(p *Process) *Process {
 	if r.isShared && r.turn != nil && p.Phase != idle.Starting && !p.hasEnded() {
 		return r.turn
@@ -89,8 +90,8 @@ func (r *run) actor(p *Process) *Process {
 func (r *run) decideAck(p *Process, o op.Operation) decision {
 	p.Acknowledges(time.Now())
 	if isRequest := p.work != nil && p.work.Delivery == nil; isRequest && o.Name == op.Acknowledgement {
-		// The work began with a request, so the plain name "acknowledgement" is taken by the
-		// response to that request.
+		// The test has sent a request rather than a broker message, so the plain name
+		// "acknowledgement" is taken by the response to that request.
 		o.Name.Target = "an event"
 	}
 	return r.admit(p, o)
@@ -207,7 +208,8 @@ func (r *run) decideStatement(through *Process, o op.Operation) decision {
 		if p.sessions[o.Session] == 0 {
 			delete(p.sessions, o.Session)
 		}
-		// A response waits for the turn of its process, so that the code of only one process runs at a time.
+		// In a race, a response waits until its process may run again, so that the code of only one
+		// process runs at a time.
 		next := decision{process: p, verdict: verdict, actions: []action{waitWhile(p.lacksTurn)}}
 		if isHeld {
 			next.add(r.pauseBeforeCommit(p)...)
@@ -217,8 +219,8 @@ func (r *run) decideStatement(through *Process, o op.Operation) decision {
 	return d
 }
 
-// pauseBeforeCommit returns the actions that give the other process of a race a turn, after a write
-// of process p has run and before that write commits.
+// pauseBeforeCommit returns the waits and updates that let the other process of a race run, after a
+// write of process p has run and before that write commits.
 func (r *run) pauseBeforeCommit(p *Process) []action {
 	return []action{
 		cutIf(func() bool { return p.Phase != idle.Working }),

@@ -98,9 +98,9 @@ func (p *Process) shortenWait(brokers ...*link) error {
 	return nil
 }
 
-// shortenWaitOfCall calls [Process.shortenWait] for the process that has the turn, if that process
-// is in an in-process handler or has not yet responded to a request. Such a process may be retrying
-// until a stored lease ends. The caller must not hold run.mu.
+// shortenWaitOfCall makes stored leases end early, with [Process.shortenWait], for the process that
+// is running, if that process is in an in-process handler or has not yet responded to a request.
+// Such a process may be retrying until a stored lease ends. The caller must not hold run.mu.
 func (r *run) shortenWaitOfCall() error {
 	r.mu.Lock()
 	p := r.turn
@@ -115,7 +115,8 @@ func (r *run) shortenWaitOfCall() error {
 
 // awaitSettling waits until a program that has just become ready has finished the statements that
 // it makes as it starts, but at most for a quarter of the timeout. It reports whether p is still
-// alive. The run must be learning the program's profile. The caller must not hold run.mu.
+// alive. The run must be learning the program's background queries. The caller must not hold
+// run.mu.
 func (p *Process) awaitSettling() bool {
 	r, ready := p.run, time.Now()
 	p.sleepWhile(func() bool {

@@ -15,7 +15,7 @@ type machine interface {
 	// listen returns a listener on an unused loopback port, for the proxy between one process and
 	// one server.
 	listen() (net.Listener, error)
-	// build compiles a program. It compiles each source only once.
+	// build compiles a program. It compiles each combination of package and flags only once.
 	build(command.Source) (command.Binary, error)
 	// start starts cmd. It calls print for each line of the command's output. When the command has
 	// ended, it calls exited with a status such as "exit status 1".
@@ -30,7 +30,7 @@ type machine interface {
 	close() error
 }
 
-// A child is a running command of the program under test.
+// A child is a running executable of the program under test.
 type child interface {
 	// Kill ends the command without warning. It does not block.
 	Kill()
@@ -44,7 +44,7 @@ type child interface {
 type reservation struct {
 	// port is the number of the reserved TCP port.
 	port int
-	// release ends the reservation.
+	// release lets other tests use the port again.
 	release func()
 }
 

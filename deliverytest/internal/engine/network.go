@@ -38,12 +38,13 @@ func (t *Test) Notes() (notes []string) {
 	return notes
 }
 
-// A sandboxOwner is the [sandbox.Owner] of one command of a program. Each command has its own owner
-// because it would have its own machine in production, so two commands may listen on the same port.
+// A sandboxOwner tells the sandbox of one executable which ports to listen on, and hears of the
+// connections that it refuses. Each executable has its own owner because it would have its own
+// machine in production, so two commands may listen on the same port.
 type sandboxOwner struct {
-	// Process is the process that the command is a part of.
+	// Process is the instance of the service that the sandboxed executable is a part of.
 	*Process
-	// listening maps each port on which the command has asked to listen to the real port that it
+	// listening maps each port on which the executable has asked to listen to the real port that it
 	// has got. It is guarded by run.mu.
 	listening map[int]int
 }
@@ -104,8 +105,8 @@ func (l *link) standIn() string {
 }
 
 // resolveOwn returns the real address for a dialed address a that belongs to the test or to the
-// program: a stubbed HTTP API, a proxy of the process, or a port of one of the program's commands.
-// For any other address it returns "". The caller must not hold run.mu.
+// program: a stubbed HTTP API, a proxy of the process, or a port of one of the program's
+// executables. For any other address it returns "". The caller must not hold run.mu.
 func (h *sandboxOwner) resolveOwn(a sandbox.Address) string {
 	for _, name := range []string{a.String(), a.Host} {
 		isServed := func(l *link) bool {
@@ -129,10 +130,10 @@ func (h *sandboxOwner) resolveOwn(a sandbox.Address) string {
 	return ""
 }
 
-// resolveByPort returns the address of the proxy for the backend whose default port is the port of
-// a, such as PostgreSQL for 5432. It returns "" if process p has no such backend. The test's
-// database is attached on demand, but Start must have asked for a broker. The caller must not hold
-// run.mu.
+// resolveByPort returns the address of the proxy for the server whose default port is the port of
+// a, such as PostgreSQL for 5432. It returns "" if process p has no such proxy. The proxy for the
+// test's database is started on demand; a broker has a proxy only if the test's Start function has
+// asked for the broker's address. The caller must not hold run.mu.
 func (p *Process) resolveByPort(a sandbox.Address) string {
 	if p.run.Database.Port == a.Port {
 		p.Attach(p.run.Database)
@@ -169,8 +170,8 @@ func (p *Process) portOf(port int) (mapped int) {
 	return p.portFor[port]
 }
 
-// Listen implements [sandbox.Owner]. It returns the real port on which the command must listen when
-// its code asks for the given port. The port 0 asks for any free port.
+// Listen implements [sandbox.Owner]. It returns the real port on which the executable must listen
+// when its code asks for the given port. The port 0 asks for any free port.
 func (h *sandboxOwner) Listen(port int) int {
 	if port == 0 {
 		return h.FreePort()
@@ -185,11 +186,11 @@ func (h *sandboxOwner) Listen(port int) int {
 	r.mu.Unlock()
 	switch {
 	case earlier != 0:
-		// The command has listened on this port before, and gets the same real port.
+		// The executable has listened on this port before, and gets the same real port.
 		mapped = earlier
 	case isTaken:
-		// Another command has the port, as when the consumer and the relay both serve their metrics
-		// on it.
+		// Another executable of the program has the port, as when the consumer and the relay both
+		// serve their metrics on it.
 		mapped = h.FreePort()
 	}
 	r.locked(func() { h.listening[port] = mapped })

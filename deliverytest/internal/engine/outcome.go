@@ -17,7 +17,8 @@ import (
 // An execution is the result of one run of a scenario. It keeps the final state, so that the
 // comparison can be repeated when the test has learned more.
 type execution struct {
-	// Outcome is the part of the result that package judge gets.
+	// Outcome holds what package judge needs to pass or fail the scenario, such as the right final
+	// states, the differences from them, and the trace.
 	judge.Outcome
 	// got is the final state of the run.
 	got state.Snapshot
@@ -26,15 +27,16 @@ type execution struct {
 	tolerance *judge.Tolerance
 	// faults says how far each fault had got at the end of the run.
 	faults fault.State
-	// hasRelayed is true if the relay of an in-process test has done anything in the run.
+	// hasRelayed is true if the outbox relay of an in-process test has done anything in the run.
 	hasRelayed bool
 	// ended is the time at which the run ended.
 	ended time.Time
 }
 
-// execute makes one run for a scenario, which takes the given share of the pool's capacity. It
-// returns nil, and makes no run, for an outage that would only repeat the scenario with a single
-// failure, because the service does not use the server again after the first error.
+// execute makes one run for a scenario, which takes share slots of the semaphore that limits
+// parallel runs. It returns nil, and makes no run, for an outage that would only repeat the
+// scenario with a single failure, because the service does not use the server again after the first
+// error.
 func (t *Test) execute(scenario *plan.Scenario, share int) *execution {
 	if scenario.Shorter != nil {
 		if shorter := t.executions[scenario.Shorter](); shorter.Err == nil && !shorter.faults.Last().HasLaterOperation {
@@ -44,8 +46,8 @@ func (t *Test) execute(scenario *plan.Scenario, share int) *execution {
 	e := new(execution)
 	from := t.template
 	if scenario.Script == plan.FirstRequest {
-		// The template holds what the first start has stored, so this scenario begins with empty
-		// servers.
+		// t.template holds what the service has stored at its first start, so this scenario begins
+		// with empty servers.
 		from = &template{rows: from.rows}
 	}
 	r, err := t.withRun(from, share, func(r *run) (err error) {

@@ -21,7 +21,7 @@ import (
 type Handler func(ctx context.Context, message int) error
 
 // A Process is one instance of the service, from its start to its crash or the end of the run. In
-// an end-to-end test it may consist of several commands. It implements [op.Host].
+// an end-to-end test it may consist of several executables. It implements [op.Host].
 type Process struct {
 	// run is the run that the process belongs to.
 	run *run
@@ -32,16 +32,17 @@ type Process struct {
 	ctx context.Context
 	// cancel cancels ctx.
 	cancel context.CancelFunc
-	// handle is the handler that Start has returned for this process.
+	// handle gives this process a message. The test's Start function has returned it.
 	handle Handler
-	// letOthersStart releases the lock that allows only one call of Start at a time in the test
-	// binary. It may be called more than once.
+	// letOthersStart releases the lock that allows only one call of a test's Start function at a
+	// time in the test binary. It may be called more than once.
 	letOthersStart func()
 
-	// Tracker holds the phase of the process, and tells when the process is idle. run.mu guards
-	// Tracker and all fields below it.
+	// Tracker holds the phase of the process, such as starting or working, and tells when the
+	// process is idle. run.mu guards Tracker and all fields below it.
 	*idle.Tracker
-	// work is what the process is doing, or has done last. It is nil before the first message.
+	// work records the message or relay rounds that the process is working on, or has worked on
+	// last. It is nil before the first message.
 	work *work
 	// relays holds the functions that were registered with [Process.Relay]. Each makes one round of
 	// a relay.
@@ -49,7 +50,7 @@ type Process struct {
 	// cleanups holds the functions that were registered with [Process.Cleanup], and have not been
 	// called yet.
 	cleanups []func()
-	// links holds the proxy for each server that the process has attached.
+	// links holds the proxy for each server that the process has been given an address for.
 	links []*link
 	// sessions counts, for each database session of the process, the statements that are waiting
 	// for a response. A session without such statements has no entry.
@@ -57,43 +58,44 @@ type Process struct {
 	// missing says what the run is waiting for the process to do, such as "finish an operation". It
 	// goes into the message of a timeout.
 	missing string
-	// hasOperated is true once the process has made an operation for a message, other than an
-	// acknowledgement.
+	// hasOperated is true once the process has made a request, such as a statement, for a message,
+	// other than an acknowledgement.
 	hasOperated bool
 	// lostConfirmation is true if a fault has withheld the broker's confirmation of a publish,
 	// which may have cost the process its connection.
 	lostConfirmation bool
 	// signalled is the time at which the process got SIGTERM, or zero.
 	signalled time.Time
-	// pendingCrash is the operation that hangs until the process is killed, or nil.
+	// pendingCrash is the request that hangs until the process is killed, or nil.
 	pendingCrash *pendingCrash
 
-	// commands holds the commands that [Process.Run] has started. It is empty in an in-process
-	// test.
+	// commands holds the running executables that [Process.Run] has started. It is empty in an
+	// in-process test.
 	commands []child
-	// networks holds the isolated network of each command that runs in a sandbox.
+	// networks holds the isolated network of each executable that runs in a sandbox.
 	networks []*sandbox.Network
 	// reserved holds the ports that are reserved for the program until the process is stopped.
 	reserved []reservation
-	// ports holds the ports on which the program's commands take requests, as given in
+	// ports holds the ports on which the program's executables take requests, as given in
 	// [Command.Port].
 	ports []int
 	// isHeld is true once a background query of this process, the second of a race, has had to wait
-	// for the process's first turn. The process then counts as started, since it can get no
+	// for the first process to be paused. The process then counts as started, since it can get no
 	// further.
 	isHeld bool
 	// portFor maps each port that the program's code names to the real port that is used in its
 	// place.
 	portFor map[int]int
-	// listeners maps each port that the program's code names to the first command that has listened
-	// on it.
+	// listeners maps each port that the program's code names to the first executable that has
+	// listened on it.
 	listeners map[int]*sandboxOwner
 }
 
 // A work is one delivery of a message, or the rounds of the relay that follow a delivery. It adds
 // the engine's own bookkeeping to an [op.Work].
 type work struct {
-	// Work holds the index of the message, and the operations so far.
+	// Work holds the index of the message, and the statements, publishes and other requests made
+	// for it so far.
 	*op.Work
 	// hasTried is true if the current round of an in-process relay has sent something or has met a
 	// fault. Another round must then follow.
@@ -104,7 +106,7 @@ type work struct {
 	hasReturned bool
 
 	// isGiven is true once the test has sent the message to a program. A process that takes over
-	// the work after a crash is not sent the message again.
+	// the message after a crash is not sent the message again.
 	isGiven bool
 	// handlerErr is the error that the test's handler has returned when it sent the message to a
 	// program.
@@ -116,16 +118,16 @@ type work struct {
 	collected []op.Delivery
 	// isCollecting is true if [Process.Send] must add its message to collected, and not send it.
 	isCollecting bool
-	// extraRounds counts how often [program.settle] has let an idle program go on with this work,
-	// because the state was not right yet.
+	// extraRounds counts how often [program.settle] has let an idle program go on with this
+	// message, because the state was not right yet.
 	extraRounds int
 }
 
-// handling returns a new work in which the service handles the message with the given index.
+// handling returns an empty record for one delivery of the message with the given index.
 func handling(message int) *work { return &work{Work: op.NewWork(message, false)} }
 
-// relaying returns a new work in which the relay sends what the message with the given index has
-// left in the outbox.
+// relaying returns an empty record for the rounds in which the relay sends what the message with
+// the given index has left in the outbox.
 func relaying(message int) *work { return &work{Work: op.NewWork(message, true)} }
 
 // is reports whether process p is in the given phase. The caller must not hold run.mu.
@@ -138,7 +140,7 @@ func (p *Process) is(phase idle.Phase) bool {
 // hasEnded reports whether process p has crashed or was stopped. The caller holds run.mu.
 func (p *Process) hasEnded() bool { return p.Phase == idle.Ended }
 
-// end stops process p at once, as a crash does: it kills the commands, cuts the connections and
+// end stops process p at once, as a crash does: it kills the executables, cuts the connections and
 // cancels the context, so that nothing that p does later has any effect. It does not block. The
 // caller holds run.mu.
 func (p *Process) end() {
@@ -153,7 +155,7 @@ func (p *Process) end() {
 	p.run.changed.Broadcast()
 }
 
-// terminate sends SIGTERM to each command of process p, and records the time. The caller holds
+// terminate sends SIGTERM to each executable of process p, and records the time. The caller holds
 // run.mu.
 func (p *Process) terminate() {
 	p.signalled = time.Now()
@@ -191,7 +193,7 @@ func (p *Process) Relay(round func(context.Context) error) {
 }
 
 // Publish adds a message with the given topic and body to the final state, without a real broker.
-// It counts as an operation, so it returns an error if a fault is injected there.
+// Faults can be injected into it as into a real publish, and it then returns an error.
 func (p *Process) Publish(topic string, body any) error {
 	row, err := state.Message(body)
 	if err != nil {
@@ -207,8 +209,7 @@ func (p *Process) Publish(topic string, body any) error {
 }
 
 var (
-	// errInjected is the error that the code under test gets from an operation that a fault makes
-	// fail.
+	// errInjected is the error that the code under test gets from a call that a fault makes fail.
 	errInjected = errors.New(op.InjectedFailure)
 	// errEnded is the error of an operation or a call whose process has crashed or was stopped.
 	errEnded = errors.New("deliverytest: the process has ended")
@@ -228,8 +229,9 @@ func (p *Process) Wrap(o op.Operation, call func() error) error {
 	return p.errorFor(d.responseVerdict, o)
 }
 
-// errorFor returns the error that the caller of a wrapped operation gets for the verdict v. Like a
-// proxy, it ends the run for a verdict that it cannot carry out.
+// errorFor converts v, the engine's decision about the call o in [Process.Wrap], to the error that
+// the caller gets, such as errInjected for Fail. Like a proxy, it ends the run for a decision that
+// it cannot carry out.
 func (p *Process) errorFor(v op.Verdict, o op.Operation) error {
 	switch v {
 	case op.Pass:
@@ -249,7 +251,7 @@ func (p *Process) errorFor(v op.Verdict, o op.Operation) error {
 type sharedState struct {
 	// once makes sure that the value is created only once in a run.
 	once sync.Once
-	// value is what [Process.State] returns.
+	// value is the test's own object, such as a fake service, which [Process.State] returns.
 	value any
 	// read returns the contents of the value for a snapshot. If read is nil, snapshots leave the
 	// value out.

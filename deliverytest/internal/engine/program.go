@@ -20,20 +20,20 @@ import (
 type program struct {
 	// run is the run in which the program is tested.
 	*run
-	// isPreparing is true while a command is being built or waits for its fixed port. No timeout
-	// applies meanwhile. It is guarded by run.mu.
+	// isPreparing is true while an executable is being compiled, or waits for another test to
+	// release the port that it needs. No timeout applies meanwhile. It is guarded by run.mu.
 	isPreparing bool
-	// onlyRelays is true while [program.settle] lets an idle program go on. The program then has no
-	// message to handle, so a publish after a poll must come from its relay. It is guarded by
-	// run.mu.
+	// onlyRelays is true while [program.settle] gives an idle program more time to reach the right
+	// state. The program then has no message to handle, so a publish after a poll must come from
+	// its relay. It is guarded by run.mu.
 	onlyRelays bool
 	// heldAtStart is the total time for which [program.awaitRequest] has held back the statements
-	// of the program's start. It is guarded by run.mu.
+	// that the program makes as it starts. It is guarded by run.mu.
 	heldAtStart time.Duration
 }
 
-// becomeProgram makes r a run of an end-to-end test, whose program has the given learned profile.
-// The caller holds run.mu, unless no other goroutine uses r yet.
+// becomeProgram makes r a run of an end-to-end test, with the given knowledge of the program's
+// background queries and timing. The caller holds run.mu, unless no other goroutine uses r yet.
 func (r *run) becomeProgram(profile *idle.Profile) {
 	// An outage has fewer attempts than in an in-process test, since the test must wait out the
 	// program's real backoff.
@@ -72,9 +72,9 @@ func (prog *program) decide(p *Process, o op.Operation) (idle.Request, decision)
 	return request, d
 }
 
-// holdStart returns the actions for a statement that process p makes as it starts. There are none,
-// unless the scenario slows down the start of a server. For each process but the first, holdStart
-// also adds the statement to the trace. The caller holds run.mu.
+// holdStart returns the waits that hold back a statement that process p makes as it starts. There
+// are none, unless the scenario slows down the start of a server. For each process but the first,
+// holdStart also adds the statement to the trace. The caller holds run.mu.
 func (prog *program) holdStart(p *Process, o op.Operation) []action {
 	if prog.spawned > 1 {
 		prog.trace.Starts(p.name, o.Text)
@@ -87,7 +87,7 @@ func (prog *program) holdStart(p *Process, o op.Operation) []action {
 
 // holdBackground returns the actions that hold back a background query of process p. A relay's poll
 // waits while the scenario lets rows pile up in the outbox. Each background query of the second
-// process of a race waits for that process's first turn. The caller holds run.mu.
+// process of a race waits until the race first lets that process run. The caller holds run.mu.
 func (prog *program) holdBackground(p *Process, o op.Operation) (actions []action) {
 	if prog.watch.IsRelay(o.Shape) {
 		// The wait has a limit, because a handler may need the relay's connection.
@@ -100,9 +100,9 @@ func (prog *program) holdBackground(p *Process, o op.Operation) (actions []actio
 	return append(actions, update(func() { p.isHeld = p.isHeld || awaitsRace() }), waitWhile(awaitsRace))
 }
 
-// workFor returns the latest work of process p, since the engine cannot see for which message a
-// program makes an operation. If that work has thousands of operations, workFor ends the run and
-// returns nil. The caller holds run.mu.
+// workFor returns the record of the latest message of process p, since the engine cannot see for
+// which message a program makes a request. If that record has thousands of requests, workFor ends
+// the run and returns nil. The caller holds run.mu.
 func (prog *program) workFor(p *Process, o op.Operation) *work {
 	// The limit ends a retry loop that has no pause.
 	const maxOperations = 5000
@@ -119,9 +119,9 @@ func (prog *program) workFor(p *Process, o op.Operation) *work {
 	return p.work
 }
 
-// hang returns the actions that hold back the operation o of process p during a fault. The hang
-// gives code that does not wait for o the time to show its bug, for example by an early
-// acknowledgement. length says what the hang waits for. The caller holds run.mu.
+// hang returns the waits that hold back the request o of process p during a fault. The hang gives
+// code that does not wait for o the time to show its bug, for example by an early acknowledgement.
+// length says what the hang waits for. The caller holds run.mu.
 func (prog *program) hang(p *Process, o op.Operation, length fault.Hang) (actions []action) {
 	watch := &prog.watch
 	patience := watch.Patience()
@@ -162,8 +162,8 @@ func (prog *program) hang(p *Process, o op.Operation, length fault.Hang) (action
 	return append(actions, sleep(duration), update(func() { watch.Progress = time.Now() }))
 }
 
-// task adds the start of work w to the trace, and returns a function that sends the message of w to
-// process p and waits until p is idle. The caller holds run.mu.
+// task returns a function that sends the message w.Message to process p and waits until p is idle.
+// It adds the delivery to the trace. The caller holds run.mu.
 func (prog *program) task(p *Process, w *work) func() error {
 	switch {
 	case w.IsRelay && p.IsStandby:
@@ -176,7 +176,7 @@ func (prog *program) task(p *Process, w *work) func() error {
 	return func() error { return prog.deliverAndWait(p, w) }
 }
 
-// deliverAndWait sends the message of work w to process p, unless an earlier process has already
+// deliverAndWait sends the message w.Message to process p, unless an earlier process has already
 // got it, and waits until p is idle. It returns the error that the sender of the message has seen.
 // The caller must not hold run.mu.
 func (prog *program) deliverAndWait(p *Process, w *work) error {
@@ -214,7 +214,7 @@ func (p *Process) closedPort(ports ...int) string {
 	return ""
 }
 
-// recordResponse records err, the result of sending the message of work w to process p. The
+// recordResponse records err, the result of sending the message w.Message to process p. The
 // successful response to a request counts as its acknowledgement, and so may meet a crash.
 // recordResponse returns what the client has seen: errEnded after such a crash, and otherwise err.
 // The caller must not hold run.mu.
@@ -236,9 +236,9 @@ func (prog *program) recordResponse(p *Process, w *work, err error) error {
 	return err
 }
 
-// sendDuringFault waits until the operation of the scenario's fault hangs, sends the given message
-// to process p, and then lets the hang go on to its end. It returns the error of sending the
-// message. The caller must not hold run.mu.
+// sendDuringFault waits until the scenario's fault makes a request of the program hang, sends the
+// given message to process p, and then lets the hang go on to its end. It returns the error of
+// sending the message. The caller must not hold run.mu.
 func (prog *program) sendDuringFault(p *Process, message int) error {
 	err := p.waitFor(func() (string, error) {
 		prog.mu.Lock()
@@ -281,7 +281,7 @@ func (prog *program) mayLease() bool { return prog.watch.MayRelay() }
 func (prog *program) awaited(want []state.Snapshot) []state.Snapshot { return want }
 
 // restart returns the current process if it is alive. Otherwise it starts a new process, which
-// takes over the work of the process that has ended. The caller must not hold run.mu.
+// takes over the unfinished message of the process that has ended. The caller must not hold run.mu.
 func (prog *program) restart() (*Process, error) {
 	if prog.current == nil {
 		return prog.liveProcess(nil)
@@ -289,10 +289,10 @@ func (prog *program) restart() (*Process, error) {
 	return prog.liveProcess(prog.current.work)
 }
 
-// perform lets the program do work w, and waits until the program is idle. Each time that the
-// process ends meanwhile, perform starts another process, as a supervisor would. handlerErr is the
-// error that the sender of the message has seen, and err is the problem that has ended the run. The
-// caller must not hold run.mu.
+// perform lets the program do w, such as handling a message, and waits until the program is idle.
+// Each time that the process ends meanwhile, perform starts another process, as a supervisor would.
+// handlerErr is the error that the sender of the message has seen, and err is the problem that has
+// ended the run. The caller must not hold run.mu.
 func (prog *program) perform(w *work) (handlerErr, err error) {
 	for restarts := 0; restarts <= 2*prog.faults.Attempts; restarts++ {
 		p, err := prog.restart()
@@ -361,9 +361,10 @@ func (prog *program) settle(_ int, want []state.Snapshot) error {
 	return nil
 }
 
-// race starts a second process of the program, and lets the current process do first while the
-// second process does second. It then stops the second process, and waits until the first process
-// is idle. See [run.interleave] for mayMiss and the results. The caller must not hold run.mu.
+// race starts a second process of the program, and lets the current process do first, such as
+// handling a message, while the second process does second. It then stops the second process, and
+// waits until the first process is idle. See [run.interleave] for mayMiss and the results. The
+// caller must not hold run.mu.
 func (prog *program) race(first, second *work, mayMiss bool) (handlerErrs [2]error, err error) {
 	// The first process runs until it is idle, so that it is the leader if the relays elect one.
 	if _, err := prog.perform(relaying(-1)); err != nil {
@@ -383,8 +384,8 @@ func (prog *program) race(first, second *work, mayMiss bool) (handlerErrs [2]err
 	return handlerErrs, err
 }
 
-// relayWork returns the work of handling the given message, since the relay of a program picks up
-// the message's rows by itself.
+// relayWork returns the job that makes the outbox relay read the rows of the given message. That
+// job is simply to handle the message, since the relay of a program picks up the rows by itself.
 func (prog *program) relayWork(message int) (*work, error) { return handling(message), nil }
 
 // checkTime ends the run if the call c has lasted, and the program has made no progress, for longer

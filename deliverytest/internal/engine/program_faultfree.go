@@ -23,7 +23,7 @@ import (
 // see [idle.Learner].
 
 // errOutdated says that a program has done more work after its fault-free run seemed complete. It
-// ends all runs that rely on that fault-free run, and the test begins again with a better profile.
+// ends all runs that rely on that fault-free run, and the test begins again with longer waits.
 var errOutdated = errors.New("the program has gone on working after it seemed to be done")
 
 // exploreProgram is [Test.Explore] for an end-to-end test. If the program does late work that the
@@ -59,15 +59,16 @@ func (t *Test) exploreProgram() ([]*plan.Scenario, []string, error) {
 	}
 }
 
-// learnProfile makes r learn the profile of its program. If the program works after it seemed idle,
-// r stores itself in r.outdated.
+// learnProfile makes r learn the background queries and the timing of its program. If the program
+// works after it seemed idle, r stores itself in r.outdated.
 func (r *run) learnProfile() {
 	r.watch.Learn(time.Now(), func() { r.outdated.CompareAndSwap(nil, r) })
 }
 
 // makeFaultFreeRunsOfProgram makes the two fault-free runs of an end-to-end test, in parallel
-// unless the program has a fixed port. It stores the record of the first run in t.faultFreeRun and
-// the learned profile in t.profile, and checks that scenarios can be compared with the first run.
+// unless the program needs one particular port. It stores the record of the first run in
+// t.faultFreeRun and the learned profile in t.profile, and checks that scenarios can be compared
+// with the first run.
 func (t *Test) makeFaultFreeRunsOfProgram() (err error) {
 	var runs [2]*run
 	var ffs [2]faultFreeRun
@@ -90,8 +91,8 @@ func (t *Test) makeFaultFreeRunsOfProgram() (err error) {
 		if t.fixedPort == 0 {
 			continue
 		}
-		// A program with a fixed port cannot stay alive during the other runs, so it is watched for
-		// late work now.
+		// A program that needs one particular port cannot stay alive during the other runs, so it
+		// is watched for late work now.
 		both.Wait()
 		if errs[i] != nil || i == 0 && r.goesOnWithin(r.watch.Timeout/4) {
 			return r.explain(cmp.Or(errs[i], errOutdated))
@@ -142,9 +143,9 @@ func (r *run) learnProgram(isSecond bool) (ff faultFreeRun, err error) {
 	return ff, r.suggestStopAt(cmp.Or(r.err(), err))
 }
 
-// deliverOnce sends each message once to the program, and returns the operations and the snapshots.
-// A run that learns the profile first watches the idle program, to see its background queries. The
-// caller must not hold run.mu.
+// deliverOnce sends each message once to the program, and returns the program's requests and the
+// snapshots. A run that must learn the program's background queries first watches the idle program.
+// The caller must not hold run.mu.
 func (prog *program) deliverOnce() (ff faultFreeRun, err error) {
 	if l := prog.watch.Learner; l != nil && prog.current.awaitSettling() {
 		prog.locked(func() { l.IsIdle = true })
@@ -171,7 +172,7 @@ func (prog *program) deliverOnce() (ff faultFreeRun, err error) {
 	return ff, err
 }
 
-// handleOnce sends the message of work w to the program in a fault-free run, and returns the state
+// handleOnce sends the message w.Message to the program in a fault-free run, and returns the state
 // when the program is done. before is the state before the message. handleOnce fails if the message
 // fails or becomes a dead letter, or if the program has not connected to the test's database. The
 // caller must not hold run.mu.
@@ -205,9 +206,9 @@ func (prog *program) handleOnce(w *work, before state.Snapshot) (state.Snapshot,
 	}
 }
 
-// lateWorkWindow returns how long to watch an idle program for late work, after work w has changed
-// the state from before to now. It returns 0 unless the change looks incomplete. The caller must
-// not hold run.mu.
+// lateWorkWindow returns how long to watch an idle program for late work, after the message of w
+// has changed the state from before to now. It returns 0 unless the change looks incomplete. The
+// caller must not hold run.mu.
 func (prog *program) lateWorkWindow(w *work, before, now state.Snapshot) time.Duration {
 	switch {
 	case len(prog.diff(before, now)) == 0:
@@ -253,7 +254,7 @@ func (r *run) awaitRelay(ff faultFreeRun) error {
 		why, r.current.unusedAddressHint(), r.watch.Timeout)
 }
 
-// goesOnWithin waits for at most d, and reports whether a run that learns the profile has seen late
+// goesOnWithin waits for at most d, and reports whether one of the fault-free runs has seen late
 // work, which is work after the program seemed idle. The caller must not hold run.mu.
 func (r *run) goesOnWithin(d time.Duration) bool {
 	for deadline := time.Now().Add(d); r.outdated.Load() == nil; {
@@ -265,8 +266,8 @@ func (r *run) goesOnWithin(d time.Duration) bool {
 }
 
 // learnFromLateWork keeps watching r, whose program has worked after it seemed idle, until the
-// program has done no work for a while. It returns a profile with which later runs wait for such
-// work. The caller must not hold run.mu.
+// program has done no work for a while. It returns the timing that later runs need in order to wait
+// for such work. The caller must not hold run.mu.
 func (r *run) learnFromLateWork() *idle.Profile {
 	l := r.watch.Learner
 	var window time.Duration

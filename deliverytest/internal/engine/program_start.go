@@ -17,8 +17,8 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/sandbox"
 )
 
-// This file builds and starts the commands of a program, waits until they are ready, and notices
-// when they exit.
+// This file compiles and starts the executables of a program, waits until they are ready, and
+// notices when they exit.
 
 // A Command says how to run one executable of the program under test. A program may have several
 // commands, such as a consumer and a relay.
@@ -30,8 +30,8 @@ type Command struct {
 	// Env holds the environment variables, in the form NAME=VALUE. The command inherits none from
 	// the test.
 	Env []string
-	// Dir is the working directory. If it is empty, a command that the test has built runs in the
-	// root of its module.
+	// Dir is the working directory. If it is empty, an executable that the test has compiled runs
+	// in the root of its module.
 	Dir string
 	// Port is the port on which the command takes requests, or 0. The command is ready when this
 	// port is open.
@@ -46,8 +46,9 @@ type Command struct {
 	Open bool
 }
 
-// Run builds and starts a command as a part of process p, and returns when the command is ready for
-// messages. It must be called in Start. The first call makes the test an end-to-end test.
+// Run compiles and starts the executable c as a part of process p, and returns when the executable
+// is ready for messages. It must be called in the test's Start function. The first call makes the
+// test an end-to-end test.
 func (p *Process) Run(c Command) error {
 	r := p.run
 	if !p.is(idle.Starting) {
@@ -80,8 +81,8 @@ func (p *Process) Run(c Command) error {
 		return err
 	}
 	if isLater && c.Port == 0 {
-		// The signs of readiness say nothing about a later command, since the first command already
-		// subscribes or polls. Run waits for a new connection instead.
+		// The signs of readiness say nothing about a program's second or later executable, since
+		// the first already subscribes or polls. Run waits for a new connection instead.
 		deadline := time.Now().Add(r.watch.Timeout / 4)
 		p.sleepWhile(func() bool { return p.connections() == connections && time.Now().Before(deadline) })
 		p.sleep(idle.ShortPeriod)
@@ -113,7 +114,7 @@ func (p *Process) FreePort() int {
 	return port.port
 }
 
-// prepareCommand builds the command c and reserves its port, both of which may take long. It
+// prepareCommand compiles the executable c and reserves its port, both of which may take long. It
 // returns the command, not yet started, and its isolated network. The network is nil if the command
 // does not run in a sandbox. The caller must not hold run.mu.
 func (p *Process) prepareCommand(c Command) (*exec.Cmd, *sandbox.Network, error) {
@@ -139,7 +140,7 @@ func (p *Process) prepareCommand(c Command) (*exec.Cmd, *sandbox.Network, error)
 }
 
 // build checks the fields of c, and compiles the command unless its Path names a binary. It tells
-// [Spec.OnBuild] about the result.
+// [Spec.OnBuild] about the binary.
 func (p *Process) build(c Command) (binary command.Binary, err error) {
 	if c.Path == "" {
 		return binary, errors.New("the Program has no Path")
@@ -162,9 +163,10 @@ func (p *Process) build(c Command) (binary command.Binary, err error) {
 	return binary, err
 }
 
-// reserveFixed reserves the port with the given number for a command, and waits while another test
-// has that port. It does nothing for the number 0, or for a port that the test has got from
-// [Process.FreePort] or has moved with [Process.Addr]. The caller must not hold run.mu.
+// reserveFixed reserves the port with the given number for an executable that listens on exactly
+// that port, and waits while another test has that port. It does nothing for the number 0, or for a
+// port that the test has got from [Process.FreePort] or has moved with [Process.Addr]. The caller
+// must not hold run.mu.
 func (p *Process) reserveFixed(number int, binary command.Binary) error {
 	r := p.run
 	r.mu.Lock()
@@ -225,8 +227,8 @@ func (p *Process) startCommand(cmd *exec.Cmd, network *sandbox.Network, port int
 	return nil
 }
 
-// exited is called when a command of process p has exited with the given status. After a fault or
-// SIGTERM, the exit counts as a crash of p. Any other exit that the test has not caused ends the
+// exited is called when an executable of process p has exited with the given status. After a fault
+// or SIGTERM, the exit counts as a crash of p. Any other exit that the test has not caused ends the
 // run with an error. The caller must not hold run.mu.
 func (p *Process) exited(status string) {
 	r := p.run
@@ -234,7 +236,7 @@ func (p *Process) exited(status string) {
 	defer r.mu.Unlock()
 	switch {
 	case p.hasEnded():
-		// The test has killed the command.
+		// The test itself has killed the executable.
 	case r.faults.IsReached(), !p.signalled.IsZero():
 		// A program may exit after a fault, as with log.Fatal. A supervisor would start it again.
 		r.trace.Event(p.name, "exits with "+status, "")
@@ -248,9 +250,9 @@ func (p *Process) exited(status string) {
 	}
 }
 
-// missingForStart returns what process p must still do to count as started, as a text for
-// [Process.waitFor], or "" if p is ready. port is the port on which the new command takes requests,
-// or 0. The caller must not hold run.mu.
+// missingForStart returns what process p must still do to count as started, such as "accept
+// connections on the port 8080", or "" if p is ready. port is the port on which the new command
+// takes requests, or 0. The caller must not hold run.mu.
 func (p *Process) missingForStart(port int) string {
 	r := p.run
 	r.mu.Lock()
@@ -259,13 +261,13 @@ func (p *Process) missingForStart(port int) string {
 	r.mu.Unlock()
 	switch {
 	case isHeld, p.IsStandby && r.isBlocked(p):
-		// The second process of a race can get no further until it has its turn.
+		// The second process of a race can get no further until the first process is paused.
 		return ""
 	case port != 0:
 		return p.closedPort(port)
 	case learner == nil:
-		// There is no need to wait: the program's tables exist, and the profile knows the
-		// statements of its start.
+		// There is no need to wait: the program's tables exist, and an earlier run has learned
+		// which statements it makes as it starts.
 		return ""
 	case slices.ContainsFunc(p.linksTo(isBroker), func(l *link) bool { return l.consumer.IsSubscribed() }):
 		return ""

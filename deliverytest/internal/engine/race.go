@@ -24,14 +24,14 @@ import (
 // Routes. The second process therefore also loses its turn if it has got its message, and is then
 // silent for long.
 
-// repeatsPerTurn is how often a process in a race may repeat one operation before it loses its
-// turn. A process that repeats an operation so often may be polling for a lock that the other
+// repeatsPerTurn is how often a process in a race may repeat one request before the other process
+// gets to run. A process that repeats a request so often may be polling for a lock that the other
 // process holds.
 const repeatsPerTurn = 12
 
-// interleave runs a race: process a does the work first until the fault pauses it, process b then
-// begins the work second, and the two take turns until both have finished. It returns the errors of
-// the two handlers, and the problem of the run.
+// interleave runs a race: process a works on first, such as a message, until the fault pauses it,
+// process b then begins on second, and the two take turns until both have finished. It returns the
+// errors of the two handlers, and the problem of the run.
 //
 // If a finishes without reaching the fault, the run ends with an error, unless mayMiss is true. In
 // that case b simply does its work after a. The caller must not hold run.mu.
@@ -83,8 +83,8 @@ func (r *run) endRace(calls [2]*call) (handlerErrs [2]error, err error) {
 	return handlerErrs, nil
 }
 
-// handOver gives the turn to the other process of the race, if process p still has the turn. why
-// says in the trace what p waits for. The caller must not hold run.mu.
+// handOver pauses process p and lets the other process of the race run, if p is still the running
+// process. why says in the trace what p waits for. The caller must not hold run.mu.
 func (r *run) handOver(p *Process, why string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -115,8 +115,8 @@ func (r *run) isBlocked(p *Process) bool {
 	return false
 }
 
-// deleteLock deletes the named lock, such as a Redis key that process p holds, on each server among
-// links that has such locks. The caller must not hold run.mu.
+// deleteLock deletes the named lock, such as a Redis key that process p holds, on each server that
+// has such locks, through the proxies in links. The caller must not hold run.mu.
 func (p *Process) deleteLock(lock string, links []*link) {
 	for _, l := range links {
 		if c, ok := l.Client.(op.Locker); ok {
@@ -127,16 +127,16 @@ func (p *Process) deleteLock(lock string, links []*link) {
 	}
 }
 
-// giveTurn makes p the process whose operations may go on, and wakes the operations that wait for a
-// turn. The caller holds run.mu.
+// giveTurn makes p the one process whose requests the proxies forward, and wakes the requests that
+// have been waiting for that. The caller holds run.mu.
 func (r *run) giveTurn(p *Process) {
 	r.turn = p
 	r.changed.Broadcast()
 }
 
-// yieldIfSpinning gives the turn of process p to the other process of a race after each
-// repeatsPerTurn repeats of one operation, since p may be polling for a lock that the other process
-// holds. count is how often p has made the operation so far. The caller holds run.mu.
+// yieldIfSpinning pauses process p and lets the other process of a race run after each
+// repeatsPerTurn repeats of one request, since p may be polling for a lock that the other process
+// holds. count is how often p has made the request so far. The caller holds run.mu.
 func (r *run) yieldIfSpinning(p *Process, count int) {
 	rival := r.rivalOf(p)
 	if count%repeatsPerTurn == 0 && r.turn == p && rival != nil && rival.Phase == idle.Working {

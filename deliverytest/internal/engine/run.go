@@ -22,16 +22,16 @@ import (
 // A run is one execution of the service, with or without faults, on its own copy of the servers. It
 // lasts through any number of crashes and restarts.
 type run struct {
-	// Spec holds the options of the test.
+	// Spec holds the user's functions, messages and options, such as Setup and Timeout.
 	*Spec
 	// machine provides the run's sockets, ports and child processes.
 	machine machine
-	// pool holds the locks and the capacity that the run shares with all other runs of the test
-	// binary.
+	// pool holds the locks and the limit on parallel runs that the run shares with all other runs
+	// of the test binary.
 	pool *pool
 	// traffic collects the network addresses that the program has used, in all runs of the test.
 	traffic *traffic
-	// seed holds the rows with which the run's stores began. A snapshot lists only what differs
+	// seed holds the rows with which the run's databases began. A snapshot lists only what differs
 	// from these rows.
 	seed state.Seed
 	// placeholders knows which values are generated, such as IDs and times, and compares snapshots
@@ -43,47 +43,47 @@ type run struct {
 	// outdated points to the fault-free run whose program has worked after it seemed idle, or to
 	// nil. All runs that rely on the same fault-free run share it, and end when it is set.
 	outdated *atomic.Pointer[run]
-	// isShared is true if one process may use the connections of another process, as happens if
-	// Start stores them in a global variable.
+	// isShared is true if one process may use the connections of another process, as happens if the
+	// test's Start function stores them in a global variable.
 	isShared bool
 	// servers holds the databases, brokers and stubbed HTTP APIs that the run has opened.
 	servers
 	// secrets holds the texts that must not appear in the test's output. All runs of the test share
 	// it.
 	secrets *secrets
-	// over is closed when the run gets a problem, such as a timeout, and so must end.
+	// over is closed when the run must end early because of an error, such as a timeout.
 	over chan struct{}
 
 	// current is the process that gets the next message, or nil before the first start. Only the
-	// goroutine of the run's script changes it.
+	// goroutine that delivers the run's messages changes it.
 	current *Process
-	// deadLetters is the number of dead letters at the latest count. Only the goroutine of the
-	// run's script uses it.
+	// deadLetters is the number of dead letters at the latest count. Only the goroutine that
+	// delivers the run's messages uses it.
 	deadLetters int
-	// calls holds every call of the user's code that the run has launched. Only the goroutine of
-	// the run's script uses it.
+	// calls holds every call of the user's code that the run has launched. Only the goroutine that
+	// delivers the run's messages uses it.
 	calls []*call
-	// isVerdictKnown, if it is not nil, is polled while [run.await] waits for a call, and ends that
-	// wait by returning true. A script sets it if the program may never become idle. Only the
-	// goroutine of the run's script uses it.
+	// isVerdictKnown, if it is not nil, reports whether it is already clear that the scenario
+	// passes or fails. [run.await] polls it, and stops waiting on true. A scenario sets it if the
+	// program may never become idle. Only the goroutine that delivers the run's messages uses it.
 	isVerdictKnown func() bool
 
 	// mu guards the fields below, and the mutable fields of the run's processes.
 	mu sync.Mutex
-	// changed is signaled when the turn passes to another process, or a process ends. Its lock is
-	// mu.
+	// changed is signaled when another process is allowed to run, as in a race, or a process ends.
+	// Its lock is mu.
 	changed sync.Cond
-	// system is the kind of code under test: a [function] or a [program]. It does not change after
-	// the first call of Start.
+	// system is the kind of code under test: a [function] that the engine calls, or a [program]
+	// that runs by itself. It does not change after the first call of the test's Start function.
 	system system
 	// processes holds all processes of the run, including the ended ones, in the order of their
 	// creation.
 	processes []*Process
-	// spawned counts the processes for which Start was called. The process of Setup is not among
-	// them.
+	// spawned counts the processes that the test's Start function has been called for. The process
+	// that the Setup function gets is not among them.
 	spawned int
-	// turn is the process whose operations may go on. In a race, the operations of the other
-	// process wait.
+	// turn is the process whose requests the proxies forward at present. In a race, the requests of
+	// the other process wait.
 	turn *Process
 	// rivals holds the two processes of a race, and is nil outside a race.
 	rivals []*Process
@@ -92,21 +92,21 @@ type run struct {
 	// opened is the time at which the latest server finished starting. The timeout of a call that
 	// was already running is counted from then.
 	opened time.Time
-	// hasCrossed is true once a process has made an operation through a proxy of another process.
-	// That shows that Start keeps its connections in a global variable.
+	// hasCrossed is true once a process has sent a request through a proxy of another process. That
+	// shows that the test's Start function keeps its connections in a global variable.
 	hasCrossed bool
-	// hasRelayed is true once the relay of an in-process test has sent or changed anything.
+	// hasRelayed is true once the outbox relay of an in-process test has sent or changed anything.
 	hasRelayed bool
 	// clock records when the run began and how far its stored timestamps were shifted, so that
 	// times in snapshots of different runs can be compared.
 	clock state.Clock
-	// fixedPort is the port that a command has reserved under its own number, because the test has
-	// not moved it to a free port. It is 0 if there is no such port.
+	// fixedPort is a port that the program listens on under its hard-coded number, because the test
+	// has not moved it to a free port. It is 0 if there is no such port.
 	fixedPort int
 	// faults holds the faults of the run's scenario, and how far each has got.
 	faults fault.State
-	// watch holds the timeout and the learned profile, with which package idle decides when a
-	// process is done.
+	// watch holds the timeout and what is known about the program's background queries and timing,
+	// with which package idle decides when a process is done.
 	watch idle.Watch
 	// relay holds what is known about the service's outbox relay. Package judge uses it to decide
 	// which duplicates to tolerate.
@@ -122,7 +122,7 @@ type run struct {
 	// tokens.
 	sentSecrets []string
 	// stoppable holds the topics to which the service has published through a proxy that supports
-	// the option StopAt.
+	// the option StopAt, which keeps messages from the service's own consumers.
 	stoppable []string
 	// effects holds the part of the final state that is in no database, such as the published
 	// messages.
@@ -136,53 +136,57 @@ type system interface {
 	// the request's classification: work for a message, a background query, or a part of the start.
 	// The caller holds run.mu.
 	decide(p *Process, o op.Operation) (idle.Request, decision)
-	// workFor returns the work that the operation o of process p belongs to. It returns nil if o
-	// belongs to no work, or if o is not allowed and workFor has ended the run. The caller holds
-	// run.mu.
+	// workFor returns the record of the message or relay rounds that the request o of process p
+	// belongs to. It returns nil if there is none, or if o is not allowed and workFor has ended the
+	// run. The caller holds run.mu.
 	workFor(p *Process, o op.Operation) *work
-	// hang returns the actions that hold back the operation o of process p during a fault, for the
+	// hang returns the waits that hold back the request o of process p during a fault, for the
 	// given length. The caller holds run.mu.
 	hang(p *Process, o op.Operation, length fault.Hang) []action
-	// task adds the start of work w to the trace, and returns the function that does w in process
-	// p. The caller holds run.mu, but calls the function without it.
+	// task returns a function that makes process p do w: handle a message, or run the outbox relay.
+	// It adds the start of w to the trace. The caller holds run.mu, but calls the function without
+	// it.
 	task(p *Process, w *work) func() error
-	// finish is called when the function from task has returned err for work w in process p. It
-	// returns the error that the broker or the client sees. The caller holds run.mu.
+	// finish is called when process p has ended w, the handling of a message or a round of the
+	// relay, with err. It returns the error that the broker or the client sees. The caller holds
+	// run.mu.
 	finish(p *Process, w *work, err error) error
 	// mayLease reports whether the service may store leases or backoffs, so that a shift of the
 	// stored timestamps is worth a line in the trace. The caller holds run.mu.
 	mayLease() bool
 
-	// perform does work w in the current process, which it starts if needed, and waits until the
-	// work is done. handlerErr is the error of the handler, and err is the problem that has ended
-	// the run. The caller must not hold run.mu.
+	// perform makes the current process do w, such as handling a message, and waits until it is
+	// done. It starts the process if needed. handlerErr is the error of the handler, and err is an
+	// error that has ended the run. The caller must not hold run.mu.
 	perform(w *work) (handlerErr, err error)
 	// settle lets the service finish the work that follows the given message, such as the relay's
 	// publishes. If want is not nil and the state is then none of the states in want, settle shifts
 	// the stored timestamps so that leases and backoffs end, and lets the service go on. The caller
 	// must not hold run.mu.
 	settle(message int, want []state.Snapshot) error
-	// awaited returns the states that settle must wait for after a delivery without faults. That is
-	// want if the service may seem done before it has reached the right state, and otherwise nil.
+	// awaited returns the states that the engine must wait for after a delivery without faults.
+	// That is want if the service may seem done before it has reached the right state, and
+	// otherwise nil.
 	awaited(want []state.Snapshot) []state.Snapshot
-	// race lets two processes do the given works in turns, and returns the errors of their handlers
-	// and the problem of the run. See [run.interleave] for mayMiss. The caller must not hold
-	// run.mu.
+	// race lets two processes do first and second, such as two messages, in alternation. It returns
+	// the errors of their handlers, and any error that has ended the run. See [run.interleave] for
+	// mayMiss. The caller must not hold run.mu.
 	race(first, second *work, mayMiss bool) ([2]error, error)
-	// relayWork returns the work in which a relay first reads the outbox rows of the given message.
-	// It may handle the message first, to create these rows. The caller must not hold run.mu.
+	// relayWork returns the job to give a process so that its relay first reads the outbox rows of
+	// the given message. It may handle the message first, to create these rows. The caller must not
+	// hold run.mu.
 	relayWork(message int) (*work, error)
 	// deliverOnce gives each message once, without faults, to a service that has started. It
-	// returns the operations for each message, and the state after each message. The caller must
-	// not hold run.mu.
+	// returns the service's requests for each message, and the state after each message. The caller
+	// must not hold run.mu.
 	deliverOnce() (faultFreeRun, error)
-	// checkTime ends the run, and returns its problem, if the call c has used up the given multiple
-	// of the timeout. The caller must not hold run.mu.
+	// checkTime ends the run, and returns the error, if c, a call of the user's code, has used up
+	// the given multiple of the timeout. The caller must not hold run.mu.
 	checkTime(c *call, multiple time.Duration) error
 }
 
-// newRun returns a run that has no process yet. Its stores are copies of the stores in the template
-// from, or are empty if from is nil. The caller must close the run.
+// newRun returns a run that has no process yet. Its databases are copies of the databases that were
+// set up in from, or are empty if from is nil. The caller must close the run.
 func (t *Test) newRun(from *template) (*run, error) {
 	r := &run{
 		Spec:         t.Spec,
@@ -294,8 +298,8 @@ func (r *run) explain(err error) error {
 	return r.trace.Explain(err)
 }
 
-// newProcess adds a process to the run, without calling Start. It fails if the run already has a
-// problem. The caller must not hold run.mu.
+// newProcess adds a process to the run, without calling the test's Start function. It fails if an
+// error has already ended the run. The caller must not hold run.mu.
 func (r *run) newProcess() (*Process, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -311,8 +315,9 @@ func (r *run) newProcess() (*Process, error) {
 }
 
 // spawn adds a process to the run, and calls the user's Start function for it. If resumed is not
-// nil, the process takes over that work from a process of a program that has ended. isStandby is
-// true for the second process of a race between programs. The caller must not hold run.mu.
+// nil, the process takes over that unfinished message from a process of a program that has ended.
+// isStandby is true for the second process of a race between programs. The caller must not hold
+// run.mu.
 func (r *run) spawn(resumed *work, isStandby bool) (*Process, error) {
 	p, err := r.newProcess()
 	if err != nil {
@@ -334,8 +339,8 @@ func (r *run) spawn(resumed *work, isStandby bool) (*Process, error) {
 		p.handle, err = r.Start(p)
 		switch {
 		case resumed != nil && p.is(idle.Ended):
-			// The new process has taken over the work, and has ended because of the same fault.
-			// That is no error of Start.
+			// The new process has taken over the unfinished message, and has ended because of the
+			// same fault. That is no error of the test's Start function.
 			return nil
 		case err == nil && p.handle == nil:
 			return errors.New("it has returned no handler")
@@ -351,8 +356,8 @@ func (r *run) spawn(resumed *work, isStandby bool) (*Process, error) {
 }
 
 // liveProcess returns the current process if it is alive. Otherwise it cleans up after that process
-// and starts a new current process, which takes over the work resumed unless resumed is nil. The
-// caller must not hold run.mu.
+// and starts a new current process, which takes over the unfinished message in resumed unless
+// resumed is nil. The caller must not hold run.mu.
 func (r *run) liveProcess(resumed *work) (p *Process, err error) {
 	if p := r.current; p != nil {
 		if !p.is(idle.Ended) {
@@ -366,7 +371,7 @@ func (r *run) liveProcess(resumed *work) (p *Process, err error) {
 	return r.current, err
 }
 
-// stop ends process p, waits until its commands have exited and the servers have rolled back its
+// stop ends process p, waits until its executables have exited and the servers have rolled back its
 // transactions, releases its ports, and calls its cleanup functions. The caller must not hold
 // run.mu.
 func (r *run) stop(p *Process) error {
@@ -423,12 +428,12 @@ func (r *run) stopAll() {
 	}
 	r.mu.Unlock()
 	for _, c := range r.calls {
-		// A call can still be running only after a problem. Go cannot kill a goroutine, so the wait
-		// has a limit.
+		// The user's code can still be running only after an error such as a timeout. Go cannot
+		// kill a goroutine, so the wait has a limit.
 		closesWithin(c.done, min(limit, 5*time.Second))
 	}
 	for _, p := range processes {
-		// The run records any error as its problem.
+		// stop records any error in r.problem, so its result is not needed here.
 		r.stop(p)
 	}
 }

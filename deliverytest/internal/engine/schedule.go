@@ -30,13 +30,14 @@ const (
 
 // A pool holds what the runs of all tests in one test binary share.
 type pool struct {
-	// slots is a semaphore. It has an element for each slot of the capacity that a run is using.
+	// slots is a semaphore. It has an element for each slot that a run is using, and so limits how
+	// many runs go in parallel.
 	slots chan struct{}
 	// taking is held while a run takes its slots, so that two runs cannot block each other with
 	// half of their slots each.
 	taking chanMutex
-	// starting is held during each call of Start. Start may therefore use environment
-	// variables or a global configuration, although runs go in parallel.
+	// starting is held during each call of a test's Start function. Start may therefore use
+	// environment variables or a global configuration, although runs go in parallel.
 	starting chanMutex
 	// epoch is the time at which the pool was created. Any time that a test has taken from the
 	// clock for its messages is later.
@@ -79,10 +80,11 @@ func once(f func() *execution) func() *execution {
 
 // A schedule is the part of a [Test] that executes its scenarios in parallel.
 type schedule struct {
-	// share is the number of the pool's slots that each run of the test takes.
+	// share is the number of slots that each run of the test takes in the semaphore that limits
+	// parallel runs.
 	share int
-	// oneRun is held during each run if the test's runs must go one at a time, because of a fixed
-	// port or of connections in a global variable.
+	// oneRun is held during each run if the test's runs must go one at a time, because the program
+	// needs one particular port, or connections are kept in a global variable.
 	oneRun chanMutex
 	// executions holds a function for each scenario. The first call of the function executes the
 	// scenario, and each call returns that result.
@@ -93,9 +95,9 @@ type schedule struct {
 	isDone atomic.Bool
 }
 
-// shareFor returns how many of the pool's slots each run of a program must take, so that parallel
-// runs stay below the database's limit of connections. It assumes that each run needs somewhat more
-// connections than process p has had open at once.
+// shareFor returns how many slots of the semaphore pool.slots each run of a program must take, so
+// that parallel runs stay below the database's limit of connections. It assumes that each run needs
+// somewhat more connections than process p has had open at once.
 func shareFor(p *Process) (int, error) {
 	// Some connections are left for the test itself, and for other clients of the server.
 	const reserved = 15
@@ -111,9 +113,10 @@ func shareFor(p *Process) (int, error) {
 	return share, nil
 }
 
-// withRun waits for share slots of the pool, creates a run from the template, calls execute with
-// the run, and closes the run. It returns the closed run, or nil if the run could not be created.
-// The error is the run's problem if it has one, and otherwise the error of execute.
+// withRun waits for share slots of the semaphore that limits parallel runs, creates a run on a copy
+// of the data in from, calls execute with the run, and closes the run. It returns the closed run,
+// or nil if the run could not be created. The error is the one that has ended the run early, if
+// any, and otherwise the error of execute.
 func (t *Test) withRun(from *template, share int, execute func(*run) error) (*run, error) {
 	if t.isShared || t.fixedPort != 0 {
 		t.oneRun.lock()
@@ -162,8 +165,8 @@ func (t *Test) executeAhead(scenarios []*plan.Scenario) {
 	}
 }
 
-// executeAlone executes a scenario again when the test's other scenarios have ended. It takes the
-// pool's whole capacity, so that no other run of the test binary slows the scenario down.
+// executeAlone executes a scenario again when the test's other scenarios have ended. It takes all
+// slots for parallel runs, so that no other run of the test binary slows the scenario down.
 func (t *Test) executeAlone(scenario *plan.Scenario) *execution {
 	t.workers.Wait()
 	return t.execute(scenario, capacity)

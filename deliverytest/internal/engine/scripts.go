@@ -13,9 +13,9 @@ import (
 // This file has the scripts of most scenarios. A script plays the part of the broker or the client:
 // it decides which message is delivered when, and delivers a message again if it has failed.
 
-// scripts holds the function for each [plan.Script]. A function gets a new run and the indexes in
-// [plan.Scenario.Messages], and delivers the messages. It returns the final states that would be
-// right, and the problem of the run.
+// scripts holds the function that plays the broker or the client for each kind of scenario. A
+// function gets a new run and the indexes in [plan.Scenario.Messages], and delivers the messages.
+// It returns the final states that would be right, and the problem of the run.
 var scripts = [...]func(r *run, messages []int) ([]state.Snapshot, error){
 	plan.Duplicate:  (*run).duplicate,
 	plan.Race:       (*run).raceHandlers,
@@ -120,8 +120,8 @@ func (r *run) conclude(message int, want []state.Snapshot) (isDeadLetter bool, e
 }
 
 // attempt delivers the messages before message i as the fault-free run did, and then delivers
-// message i exactly once. handlerErr is the handler's error for message i, and err is the problem
-// of the run.
+// message i exactly once. handlerErr is the handler's error for message i, and err is an error that
+// has ended the run.
 func (r *run) attempt(i int) (handlerErr, err error) {
 	if err := r.replay(0, i); err != nil {
 		return nil, err
@@ -129,7 +129,7 @@ func (r *run) attempt(i int) (handlerErr, err error) {
 	return r.system.perform(handling(i))
 }
 
-// duplicate is the script that delivers all messages up to messages[1], and then delivers
+// duplicate runs the scenario that delivers all messages up to messages[1], and then delivers
 // messages[0] again. The duplicate must change nothing.
 func (r *run) duplicate(messages []int) ([]state.Snapshot, error) {
 	i, last := messages[0], messages[1]
@@ -139,9 +139,9 @@ func (r *run) duplicate(messages []int) ([]state.Snapshot, error) {
 	return r.faultFree.after(last), r.deliver(r.faultFree.after(last), i)
 }
 
-// raceHandlers is the script in which two processes handle messages[0] and messages[1] at once. A
-// message that fails in the race is delivered again. The final state must be as if the messages had
-// come one after the other.
+// raceHandlers runs the scenario in which two processes handle messages[0] and messages[1] at once.
+// A message that fails in the race is delivered again. The final state must be as if the messages
+// had come one after the other.
 func (r *run) raceHandlers(messages []int) ([]state.Snapshot, error) {
 	a, b := messages[0], messages[1]
 	if err := r.replay(0, min(a, b)); err != nil {
@@ -168,7 +168,7 @@ func (r *run) raceHandlers(messages []int) ([]state.Snapshot, error) {
 	return r.faultFree.after(max(a, b)), r.deliver(nil, again...)
 }
 
-// redeliver is the script in which messages[0] meets the fault, and is delivered until it is
+// redeliver runs the scenario in which messages[0] meets the fault, and is delivered until it is
 // acknowledged. It then checks that the later messages still work. They are delivered only if the
 // state is right so far, since they could overwrite a wrong result.
 func (r *run) redeliver(messages []int) ([]state.Snapshot, error) {
@@ -187,9 +187,9 @@ func (r *run) redeliver(messages []int) ([]state.Snapshot, error) {
 	return r.faultFree.after(last), r.replay(i+1, last+1)
 }
 
-// requestOnce is the script in which the request messages[0] meets the fault, and is not repeated.
-// A request that succeeds must have all its effects. A request that fails must have all its effects
-// or none.
+// requestOnce runs the scenario in which the request messages[0] meets the fault, and is not
+// repeated. A request that succeeds must have all its effects. A request that fails must have all
+// its effects or none.
 func (r *run) requestOnce(messages []int) ([]state.Snapshot, error) {
 	i := messages[0]
 	handlerErr, err := r.attempt(i)
@@ -204,9 +204,9 @@ func (r *run) requestOnce(messages []int) ([]state.Snapshot, error) {
 	return want, err
 }
 
-// nextMessageDuringHang is the script in which an operation for messages[0] hangs while the program
-// gets the next message. The script delivers only messages[0]; [program.deliverAndWait] sends the
-// next message once the operation hangs.
+// nextMessageDuringHang runs the scenario in which a request of the program for messages[0] hangs
+// while the program gets the next message. It delivers only messages[0]; [program.deliverAndWait]
+// sends the next message once the request hangs.
 func (r *run) nextMessageDuringHang(messages []int) ([]state.Snapshot, error) {
 	i := messages[0]
 	handlerErr, err := r.attempt(i)
@@ -224,8 +224,8 @@ func (r *run) nextMessageDuringHang(messages []int) ([]state.Snapshot, error) {
 	return want, r.deliver(want, i)
 }
 
-// raceRelays is the script in which the relays of two processes run at once on the outbox rows of
-// messages[0].
+// raceRelays runs the scenario in which the outbox relays of two processes run at once on the
+// outbox rows of messages[0].
 func (r *run) raceRelays(messages []int) ([]state.Snapshot, error) {
 	i := messages[0]
 	if err := r.replay(0, i); err != nil {
@@ -241,8 +241,8 @@ func (r *run) raceRelays(messages []int) ([]state.Snapshot, error) {
 	return r.faultFree.after(i), r.system.settle(i, r.faultFree.after(i))
 }
 
-// reorder is the script that delivers the messages in the given order. The final state must be the
-// same as after the usual order.
+// reorder runs the scenario that delivers the messages in the given order. The final state must be
+// the same as after the usual order.
 func (r *run) reorder(messages []int) ([]state.Snapshot, error) {
 	newest := slices.Max(messages)
 	want := r.faultFree.after(newest)
@@ -254,8 +254,8 @@ func (r *run) reorder(messages []int) ([]state.Snapshot, error) {
 	return want, err
 }
 
-// outOfOrder is the script that holds back messages[0] until all later messages up to messages[1]
-// have been handled. The out-of-order message must then change nothing.
+// outOfOrder runs the scenario that holds back messages[0] until all later messages up to
+// messages[1] have been handled. The out-of-order message must then change nothing.
 func (r *run) outOfOrder(messages []int) ([]state.Snapshot, error) {
 	late, newest := messages[0], messages[1]
 	if err := r.replay(0, late); err != nil {

@@ -14,13 +14,13 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
-// This file has the scripts for what happens to a service in production: a backlog of messages, a
-// request during the first start, and a broker that restarts or rebalances while the program is
+// This file runs the scenarios for what happens to a service in production: a backlog of messages,
+// a request during the first start, and a broker that restarts or rebalances while the program is
 // idle.
 
 // buildBacklog lets the given messages wait in the broker while the program is down, as during a
 // deployment. If isMalformed is true, the first message gets a malformed body. buildBacklog returns
-// the work for the messages, which the next process takes over.
+// the record of the waiting messages, which the next process takes over.
 //
 // A process must have subscribed first, or the broker would not keep the messages. buildBacklog
 // therefore starts a process, lets the test's handler only collect the messages, stops the process,
@@ -78,7 +78,7 @@ func (r *run) buildBacklog(messages []int, isMalformed bool) (*work, error) {
 	return w, nil
 }
 
-// backlog is the script that starts a program while the given messages wait in its broker. The
+// backlog runs the scenario that starts a program while the given messages wait in its broker. The
 // final state must be the fault-free state after the first two messages.
 func (r *run) backlog(messages []int) ([]state.Snapshot, error) {
 	want := r.faultFree.after(1)
@@ -100,7 +100,7 @@ func (r *run) backlog(messages []int) ([]state.Snapshot, error) {
 }
 
 // errVerdictKnown is what [run.await] returns when it stops waiting for a program that is not idle,
-// because the scenario's verdict is already known.
+// because it is already clear whether the scenario passes.
 var errVerdictKnown = errors.New("the verdict is known")
 
 // differs reports whether the current state is none of the states in want, apart from tolerated
@@ -110,9 +110,9 @@ func (r *run) differs(want []state.Snapshot) bool {
 	return err != nil || len(r.differences(want, got)) > 0
 }
 
-// malformedMessage is the script that starts a program while a malformed message waits in its
-// broker, ahead of a valid message. The script ends as soon as the valid message has taken effect,
-// since a program may retry the malformed message forever.
+// malformedMessage runs the scenario that starts a program while a malformed message waits in its
+// broker, ahead of a valid message. It returns as soon as the valid message has taken effect, since
+// a program may retry the malformed message forever.
 func (r *run) malformedMessage(messages []int) ([]state.Snapshot, error) {
 	want := r.faultFree.after(0)
 	w, err := r.buildBacklog(messages, true)
@@ -131,8 +131,8 @@ func (r *run) malformedMessage(messages []int) ([]state.Snapshot, error) {
 	return want, err
 }
 
-// relayBacklog is the script that holds back the relay until the given messages have been handled,
-// so that the relay finds the rows of all of them at once.
+// relayBacklog runs the scenario that holds back the outbox relay until the given messages have
+// been handled, so that the relay finds the rows of all of them at once.
 func (r *run) relayBacklog(messages []int) ([]state.Snapshot, error) {
 	r.locked(func() {
 		r.watch.HoldsRelay = true
@@ -166,9 +166,9 @@ func (r *run) relayBacklog(messages []int) ([]state.Snapshot, error) {
 	return want, err
 }
 
-// firstRequest is the script that sends a server its first request as soon as its port is open, on
-// a database that only Setup has filled. That database has other generated values than the
-// fault-free run, so the script only checks that no outgoing message is missing.
+// firstRequest runs the scenario that sends a server its first request as soon as its port is open,
+// on a database that only the test's Setup function has filled. That database has other generated
+// values than the fault-free run, so the scenario only checks that no outgoing message is missing.
 func (r *run) firstRequest(messages []int) ([]state.Snapshot, error) {
 	if err := r.setUp(); err != nil {
 		return nil, err
@@ -192,10 +192,10 @@ func (r *run) firstRequest(messages []int) ([]state.Snapshot, error) {
 	return []state.Snapshot{slices.Concat(got, got.Unsent(want))}, err
 }
 
-// awaitRequest returns the actions that hold back a statement of a server's start for a moment. If
-// the server's port is open by then, the statement also waits until the server has responded to a
-// request. That shows whether the server takes requests before it has finished its setup. The
-// caller holds run.mu.
+// awaitRequest returns the waits that hold back, for a moment, a statement that a server makes as
+// it starts. If the server's port is open by then, the statement also waits until the server has
+// responded to a request. That shows whether the server takes requests before it has finished its
+// setup. The caller holds run.mu.
 func (prog *program) awaitRequest(p *Process, o op.Operation) []action {
 	const moment = 100 * time.Millisecond
 	// The limit is for all statements together, since the request may itself need one of the held
@@ -228,8 +228,8 @@ func (prog *program) awaitRequest(p *Process, o op.Operation) []action {
 	}
 }
 
-// reconnect is the script that restarts the brokers of an idle program, which cuts its connections,
-// and then delivers messages[0].
+// reconnect runs the scenario that restarts the brokers of an idle program, which cuts its
+// connections, and then delivers messages[0].
 //
 // A publish that meets the broken connection may give the same wrong result as any failed publish.
 // If the program does not even try to connect again, the run ends with the problem [judge.Stalled].
@@ -281,7 +281,7 @@ func (r *run) reconnect(messages []int) ([]state.Snapshot, error) {
 	return want, r.err()
 }
 
-// rebalance is the script that makes the consumer group of an idle program rebalance, and then
+// rebalance runs the scenario that makes the consumer group of an idle program rebalance, and then
 // delivers messages[0].
 func (r *run) rebalance(messages []int) ([]state.Snapshot, error) {
 	return r.afterChange(messages[0], func(l *link) (string, error) {

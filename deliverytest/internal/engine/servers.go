@@ -21,7 +21,8 @@ type servers struct {
 	// opening guards open. It is held while a server starts, which may take long, and so must never
 	// be locked while run.mu is held.
 	opening sync.Mutex
-	// open holds each server that the run has opened or has copied from the template.
+	// open holds each server that the run has opened or has copied from the data that the test has
+	// set up.
 	open map[serverKey]op.Server
 }
 
@@ -34,7 +35,7 @@ type serverKey struct {
 	// backend is the kind of server, such as PostgreSQL or Kafka.
 	backend *op.Backend
 	// isStandby is true for a server that only the second process of a race uses. It is never true
-	// for a store.
+	// for a database or Redis, which both processes share.
 	isStandby bool
 }
 
@@ -49,8 +50,8 @@ type link struct {
 	// consumer tells which messages the process has not acknowledged. It is nil unless the server
 	// is a broker.
 	consumer op.Consumer
-	// testConns is the number of connections to a broker that the test itself has made in Start,
-	// before the program's first command. It is 0 for other servers.
+	// testConns is the number of connections to a broker that the test itself has made in its Start
+	// function, before the program was launched. It is 0 for other servers.
 	testConns int
 }
 
@@ -64,7 +65,7 @@ func isStore(l *link) bool {
 	return ok
 }
 
-// linksTo returns the links of process p for which is returns true. It calls is with run.mu held,
+// linksTo returns the proxies of process p for which is returns true. It calls is with run.mu held,
 // so its own caller must not hold run.mu.
 func (p *Process) linksTo(is func(*link) bool) []*link {
 	p.run.mu.Lock()
@@ -72,9 +73,9 @@ func (p *Process) linksTo(is func(*link) bool) []*link {
 	return slices.DeleteFunc(slices.Clone(p.links), func(l *link) bool { return !is(l) })
 }
 
-// Attach returns the proxy through which process p connects to a backend, and the proxy's address.
-// It starts the server and the proxy on first use. If that fails, Attach ends the run, and returns
-// nil and an address on which nothing listens.
+// Attach returns the proxy through which process p connects to a kind of server, such as Kafka, and
+// the proxy's address. It starts the server and the proxy on first use. If that fails, Attach ends
+// the run, and returns nil and an address on which nothing listens.
 func (p *Process) Attach(backend *op.Backend) (op.Client, string) {
 	l, err := p.link(backend)
 	if err != nil {
@@ -84,9 +85,10 @@ func (p *Process) Attach(backend *op.Backend) (op.Client, string) {
 	return l.Client, l.Addr()
 }
 
-// link returns the link from process p to the run's server for a backend. It opens the server and
-// starts the proxy if they do not exist yet. A link to anything but a store can only be created
-// during Start. The caller must not hold run.mu.
+// link returns the proxy from process p to the run's server of the given kind, such as Kafka. It
+// opens the server and starts the proxy if they do not exist yet. A proxy for anything but a
+// database or Redis can only be created during the test's Start function. The caller must not hold
+// run.mu.
 func (p *Process) link(backend *op.Backend) (_ *link, err error) {
 	r := p.run
 	r.opening.Lock()
@@ -171,8 +173,8 @@ func (s *servers) all() map[serverKey]op.Server {
 	return maps.Clone(s.open)
 }
 
-// stores returns the open servers that hold data, such as databases, by their backend. The caller
-// must not hold run.mu.
+// stores returns the open servers that hold data, such as databases, by the kind of server. The
+// caller must not hold run.mu.
 func (s *servers) stores() map[*op.Backend]op.Store {
 	stores := map[*op.Backend]op.Store{}
 	for key, server := range s.all() {
@@ -183,8 +185,8 @@ func (s *servers) stores() map[*op.Backend]op.Store {
 	return stores
 }
 
-// eachStore calls f for each open store, and stops at the first error, which it returns. The caller
-// must not hold run.mu.
+// eachStore calls f for each open server that holds data, such as a database, and stops at the
+// first error, which it returns. The caller must not hold run.mu.
 func (s *servers) eachStore(f func(op.Store) error) error {
 	for _, store := range s.stores() {
 		if err := f(store); err != nil {
@@ -194,7 +196,8 @@ func (s *servers) eachStore(f func(op.Store) error) error {
 	return nil
 }
 
-// rows returns the current rows of all open stores, by table. The caller must not hold run.mu.
+// rows returns the current rows of the run's databases, including Redis, by table. The caller must
+// not hold run.mu.
 func (s *servers) rows() (map[string][]string, error) {
 	all := map[string][]string{}
 	return all, s.eachStore(func(store op.Store) error {
@@ -204,8 +207,8 @@ func (s *servers) rows() (map[string][]string, error) {
 	})
 }
 
-// close stops all processes of the run, and closes its proxies and servers. An error becomes the
-// run's problem. The caller must not hold run.mu.
+// close stops all processes of the run, and closes its proxies and servers. An error makes the run
+// fail. The caller must not hold run.mu.
 func (r *run) close() {
 	r.stopAll()
 	open := r.all() // all processes have ended, so no further server can be opened
@@ -232,8 +235,9 @@ const (
 	aDay = 24*time.Hour + 19*time.Minute + 37*time.Second
 )
 
-// shiftTimes moves the timestamps in all stores into the past, as if the given time had passed, so
-// that stored leases and backoffs end. by must be anHour or aDay. The caller must not hold run.mu.
+// shiftTimes moves the timestamps in the run's databases into the past, as if the given time had
+// passed, so that stored leases and backoffs end. by must be anHour or aDay. The caller must not
+// hold run.mu.
 func (r *run) shiftTimes(by time.Duration) error {
 	r.locked(func() {
 		r.clock.Shifts = append(slices.Clip(r.clock.Shifts), by)
@@ -259,7 +263,7 @@ func (r *run) mayHoldLongLease(differences []state.Difference) bool {
 		})
 }
 
-// effects holds the part of a run's final state that is in no store: published messages, HTTP
+// effects holds the part of a run's final state that is in no database: published messages, HTTP
 // requests, and the values of [Process.State].
 type effects struct {
 	// published holds the messages that the service has published and a broker has kept, in order.
@@ -269,7 +273,8 @@ type effects struct {
 	// deduplicated is true for the topic and the ID of each published message whose duplicates the
 	// broker would drop.
 	deduplicated map[[2]string]bool
-	// states holds the values that [Process.State] has created, by name.
+	// states holds the in-memory values that the test has created with [Process.State], such as a
+	// fake service, by name.
 	states map[string]*sharedState
 }
 
@@ -283,8 +288,8 @@ func (r *run) addMessage(p *Process, topic string, row state.Row) {
 }
 
 // snapshot returns the current state of the run: the changed rows, the published messages, the HTTP
-// requests that have taken effect, and the values of [Process.State]. If the run has a problem,
-// snapshot returns that as its error. The caller must not hold run.mu.
+// requests that have taken effect, and the values of [Process.State]. If an error has ended the run
+// early, snapshot returns that error. The caller must not hold run.mu.
 func (r *run) snapshot() (state.Snapshot, error) {
 	rows, err := r.rows()
 	if err != nil {

@@ -21,8 +21,9 @@ const maxTopics = 10
 
 var _ op.Stopper = gate{}
 
-// StopsAt implements [op.Stopper]. It reports whether a pattern in StopAt matches the topic, and
-// records the topic so that [run.checkStopAt] can find patterns that match nothing.
+// StopsAt implements [op.Stopper]. It reports whether messages to the topic must be kept from the
+// service's own consumers, because a pattern in the option StopAt matches it. It records the topic
+// so that [run.checkStopAt] can find patterns that match nothing.
 func (g gate) StopsAt(topic string) bool {
 	r := g.run
 	r.locked(func() {

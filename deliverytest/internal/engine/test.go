@@ -43,19 +43,19 @@ type Spec struct {
 	// Attempts is how often an operation must fail before an outage ends. If it is 0, the number is
 	// 12 in an in-process test and 6 in an end-to-end test.
 	Attempts int
-	// Database is the backend that a program gets when it dials the backend's default port, even if
-	// Start has not asked for that backend.
+	// Database is the test's SQL server. A program that dials the server's default port, such as
+	// 5432, gets a proxy for it, even if the Start function has not asked for its address.
 	Database *op.Backend
 	// Password is a secret that is hidden in everything that the code under test prints or returns.
 	// It may be empty.
 	Password string
-	// OnBuild is called before each start of a command, with the path of its binary. root is the
-	// directory of the command's module, if the test has built the binary.
+	// OnBuild is called before each start of an executable under test, with the path of its binary.
+	// root is the directory of its module, if the test has compiled the binary.
 	OnBuild func(binary, root string)
 	// OnPlan is called with the number of scenarios, before the first scenario is executed.
 	OnPlan func(scenarios int)
 	// IsWord reports whether text, such as a part of a key or of a URL, is a fixed word and not the
-	// ID of an entity. The proxies ask this through [op.Host] when they name an operation.
+	// ID of an entity. The proxies ask this to keep IDs out of the names of requests.
 	IsWord func(text string) bool
 	// MustPublish is true if an earlier execution of the test has seen the service publish. A
 	// fault-free run in which a program with a broker publishes nothing is then an error.
@@ -69,29 +69,32 @@ type Spec struct {
 // column of a table. An empty field stands for the whole source. Ignores is a [state.Filter].
 func (s *Spec) Ignores(source, field string) bool { return state.Patterns(s.Ignore)(source, field) }
 
-// A Test makes all runs for one [Spec]. The caller calls Explore, then Outcome for each scenario,
-// then Finish, and at last Close. Only one goroutine may use a Test.
+// A Test makes all runs for one test of a service, which a [Spec] describes. The caller calls
+// Explore, then Outcome for each scenario, then Finish, and at last Close. Only one goroutine may
+// use a Test.
 type Test struct {
 	// Spec holds the user's functions, messages and options.
 	*Spec
 	// machine provides the sockets, ports and child processes for the test's runs.
 	machine machine
-	// pool holds the locks and the capacity that the test shares with the other tests of the test
-	// binary.
+	// pool holds the locks and the limit on parallel runs that the test shares with the other tests
+	// of the test binary.
 	pool *pool
 	// traffic collects the network addresses that the program has used in any run.
 	traffic traffic
 	// secrets holds the secrets that any run has seen in an HTTP request. They are hidden in all
 	// output.
 	secrets secrets
-	// template is the data from which each run starts.
+	// template holds the contents of the databases after the test's setup. Each run starts from a
+	// copy.
 	template *template
 	// placeholders knows which values the service generates, such as IDs and times, and compares
 	// snapshots without them.
 	placeholders *state.Placeholders
 	// faultFreeRun is the record of the first fault-free run, with which each scenario is compared.
 	faultFreeRun
-	// findings holds what the first runs have found out about the service.
+	// findings holds what the first runs have found out about the service, such as its background
+	// queries.
 	findings
 	// first is the first fault-free run. It stays open until the end of the test, so that it can
 	// show work that a program does late.
@@ -105,7 +108,7 @@ type Test struct {
 	// nil. Such late work shows that t.faultFreeRun is incomplete.
 	outdated *atomic.Pointer[run]
 	// kept holds the runs that stay open until [Test.Close]. The first element is the run that has
-	// made the template.
+	// called Setup to fill the databases.
 	kept []*run
 	// otherOrders caches the results of [Test.finalStateOf]: the final state for each other order
 	// of the messages that was tried.
@@ -116,8 +119,8 @@ type Test struct {
 	// inboxes returns the tables with which the service deduplicates messages. Its first call makes
 	// a run to find them.
 	inboxes func() []string
-	// isRelayIdle is true if an in-process test has a relay, and the relay has done nothing in any
-	// run so far.
+	// isRelayIdle is true if an in-process test has an outbox relay, and the relay has done nothing
+	// in any run so far.
 	isRelayIdle bool
 	// schedule executes the scenarios in parallel.
 	schedule
@@ -143,9 +146,9 @@ func newTest(spec *Spec, m machine, p *pool) *Test {
 	return t
 }
 
-// Explore makes the template and the fault-free runs, and returns the scenarios that follow from
-// them. It also starts to execute the scenarios in the background. The notes are lines for the
-// test's log.
+// Explore sets up the databases, makes the fault-free runs, and returns the scenarios that follow
+// from these runs. It also starts to execute the scenarios in the background. The notes are lines
+// for the test's log.
 func (t *Test) Explore() (scenarios []*plan.Scenario, notes []string, err error) {
 	t.template, err = t.newTemplate()
 	if err != nil {

@@ -26,7 +26,8 @@ const (
 	// mutations is the number of mutated inputs that Run tries.
 	mutations = 3000
 
-	// maxEdits is the largest number of edits that are applied to a seed to make one mutated input.
+	// maxEdits is the largest number of edits that are applied to a seed input to make one mutated
+	// input.
 	maxEdits = 4
 )
 

@@ -7,17 +7,17 @@ import "time"
 const InjectedFailure = "deliverytest: injected failure"
 
 // A Gate is the test engine as a proxy sees it. The proxy asks the gate what to do with each
-// operation that one process sends to one server, and the gate injects faults by its verdicts.
+// request that one process sends to one server: forward it, or inject a fault.
 //
 // The methods of a Gate may block, for example to pause a process during a race.
 type Gate interface {
-	// Before returns the verdict on the operation o. The proxy calls Before before it forwards o to
-	// the server. The proxy must later call after exactly once with the server's response, unless
-	// the verdict is Cut or o is of the kind Ack.
+	// Before returns the engine's decision whether to inject a fault into the request o. The proxy
+	// calls Before before it forwards o to the server. The proxy must later call after exactly once
+	// with the server's response, unless the verdict is Cut or o is of the kind Ack.
 	Before(o Operation) (v Verdict, after After)
 
-	// Note adds a line to the trace about an event that is not an operation, such as "requeues the
-	// message".
+	// Note adds a line to the trace about an event that is not a request to the server, such as
+	// "requeues the message".
 	Note(text string)
 
 	// Requeued reports that a consumer has asked the broker to deliver a message again.
@@ -28,8 +28,8 @@ type Gate interface {
 	Refuse(why string)
 }
 
-// An After function reports the server's response to an operation to the gate. The proxy calls the
-// function before it forwards the response to the client.
+// An After function reports the server's response to a request to the test engine. The proxy calls
+// the function before it forwards the response to the client.
 //
 // The result is the verdict on the response: Pass, Fail or Cut. Fail and Cut do not undo the
 // operation's effect. With Fail, the client misses the response in the way that is typical of the
@@ -39,7 +39,7 @@ type After func(Response) Verdict
 // Unchanged is an [After] function that ignores the response, and lets the client get it.
 func Unchanged(Response) Verdict { return Pass }
 
-// A Response summarizes how a server has responded to an operation.
+// A Response summarizes how a server has responded to a request, such as a statement or a publish.
 type Response struct {
 	// Rows is the number of rows that a statement has returned or changed.
 	Rows int
@@ -48,10 +48,10 @@ type Response struct {
 	// query has found different data.
 	Digest uint32
 
-	// IsInTx is true if the client's session has an open transaction after the operation.
+	// IsInTx is true if the client's session has an open transaction after the statement.
 	IsInTx bool
 
-	// HasFailed is true if the operation has ended with an error.
+	// HasFailed is true if the request has ended with an error.
 	HasFailed bool
 
 	// Remark is a line for the trace, such as the server's error message. It may be empty.
@@ -60,8 +60,9 @@ type Response struct {
 	// Outcome says whether a publish or an HTTP write has taken effect.
 	Outcome Outcome
 
-	// Delay is the time for which the proxy withholds the response if the verdict on the response
-	// is Fail. It is zero if the client notices that verdict at once, as with a closed connection.
+	// Delay is the time for which the proxy withholds the response if the engine decides that the
+	// response must fail. It is zero if the client notices that failure at once, as with a closed
+	// connection.
 	Delay time.Duration
 }
 
@@ -69,8 +70,8 @@ type Response struct {
 type Outcome int
 
 const (
-	// Dropped means that the operation adds no message or request to the final state, for example
-	// because the operation has failed or the broker has discarded a duplicate.
+	// Dropped means that a publish or an HTTP write adds nothing to the final state, for example
+	// because it has failed or the broker has discarded a duplicate.
 	Dropped Outcome = iota
 
 	// Stored means that the broker has stored the message, or that the stubbed HTTP API has
@@ -86,8 +87,9 @@ const (
 	KeyReused
 )
 
-// Acknowledge asks the gate whether a consumer's acknowledgement or final rejection of a message
-// may reach the broker. If the result is false, the proxy must close the connection instead.
+// Acknowledge asks the engine, through g, whether a consumer's acknowledgement or final rejection
+// of a message may reach the broker. If the result is false, the proxy must close the connection
+// instead.
 //
 // text is the line for the trace, such as "rejects the message". own is the message's topic if the
 // service is known to have published the message itself, and "" otherwise.

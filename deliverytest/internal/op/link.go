@@ -12,7 +12,8 @@ import (
 // server, and passes each connection to a [Client]. The engine closes the connections of a link to
 // simulate a crash or a network failure.
 type Link struct {
-	// Client is the proxy that serves the link's connections.
+	// Client is the proxy that serves the accepted connections, and forwards their requests to the
+	// server.
 	Client Client
 
 	// listener accepts the process's connections.
@@ -33,41 +34,43 @@ type Link struct {
 	// open holds the connections that are being served. It is nil after [Link.Cut].
 	open map[net.Conn]connState
 
-	// usage counts the link's connections so far.
+	// usage counts the connections that the listener has accepted so far, served or rejected.
 	usage Usage
 
 	// rejections is the number of new connections that the link must still reject after
-	// [Link.Interrupt].
+	// [Link.Interrupt] has simulated a network failure.
 	rejections int
 }
 
-// A connState is what a [Link] knows about one open connection.
+// A connState is what a [Link], the listener of a proxy, knows about one open connection.
 type connState struct {
-	// earlier is the number of connections that the link had served before this connection.
+	// earlier is the number of connections that the proxy had served before this connection.
 	earlier int
 
 	// done is closed when [Client.Serve] has returned for the connection.
 	done chan struct{}
 }
 
-// A Usage counts the connections of a [Link].
+// A Usage counts the connections that one process has made to one proxy; see [Link.Usage].
 type Usage struct {
-	// Total is the number of connections that the link has served.
+	// Total is the number of connections that the proxy has served.
 	Total int
 
 	// Peak is the largest number of connections that were open at the same time.
 	Peak int
 
-	// Late is the number of connections that arrived after [Link.Cut], and were closed at once.
+	// Late is the number of connections that arrived after a simulated crash ([Link.Cut]), and were
+	// closed at once.
 	Late int
 
-	// Refused is the number of connections that the link has rejected after [Link.Interrupt].
+	// Refused is the number of connections that were rejected after a simulated network failure
+	// ([Link.Interrupt]).
 	Refused int
 }
 
-// recentPorts holds the ports of the most recent links, so that no new link reuses such a port. The
-// connection pool of an earlier run may still dial its old port, and must not connect to a later
-// run.
+// recentPorts holds the ports of the most recent proxies, so that no new proxy reuses such a port.
+// The connection pool of an earlier run may still dial its old port, and must not connect to a
+// later run.
 var recentPorts struct {
 	sync.Mutex
 
@@ -78,7 +81,7 @@ var recentPorts struct {
 	next int
 }
 
-// ListenUnused listens on a free loopback port that no recent link has used.
+// ListenUnused listens on a free loopback port that no recent proxy has used.
 func ListenUnused() (net.Listener, error) {
 	recentPorts.Lock()
 	defer recentPorts.Unlock()
@@ -97,8 +100,8 @@ func ListenUnused() (net.Listener, error) {
 	}
 }
 
-// Listen starts a link to server on an unused loopback port. The link's proxy asks gate about each
-// operation.
+// Listen starts a proxy for server on an unused loopback port. The proxy asks gate whether to
+// inject a fault into each request.
 func Listen(server Server, gate Gate) (*Link, error) {
 	listener, err := ListenUnused()
 	if err != nil {
@@ -107,8 +110,9 @@ func Listen(server Server, gate Gate) (*Link, error) {
 	return NewLink(listener, server, gate), nil
 }
 
-// NewLink starts a link that passes the connections of listener to a new proxy for server. The
-// proxy asks gate about each operation. The address of listener must be a [net.TCPAddr].
+// NewLink starts a new proxy for server, which serves the connections of listener. The proxy asks
+// gate whether to inject a fault into each request. The address of listener must be a
+// [net.TCPAddr].
 func NewLink(listener net.Listener, server Server, gate Gate) *Link {
 	ctx, cancel := context.WithCancel(context.Background())
 	l := &Link{listener: listener, cancel: cancel, accepting: make(chan struct{}), open: map[net.Conn]connState{}}
@@ -122,8 +126,8 @@ func NewLink(listener net.Listener, server Server, gate Gate) *Link {
 	return l
 }
 
-// serve passes conn to the link's client in a new goroutine. It closes conn instead if the link has
-// been cut, or is rejecting connections after [Link.Interrupt].
+// serve passes conn to the proxy l.Client in a new goroutine. It closes conn instead if the link
+// has been cut, or is rejecting connections after [Link.Interrupt].
 func (l *Link) serve(ctx context.Context, conn net.Conn) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -154,10 +158,10 @@ func (l *Link) serve(ctx context.Context, conn net.Conn) {
 	}()
 }
 
-// Addr returns the address on which the link listens, in the form HOST:PORT.
+// Addr returns the address on which the proxy listens, in the form HOST:PORT.
 func (l *Link) Addr() string { return l.listener.Addr().String() }
 
-// Usage returns the counts of the link's connections so far.
+// Usage returns the counts of the connections made to the proxy so far.
 func (l *Link) Usage() Usage {
 	l.mu.Lock()
 	defer l.mu.Unlock()

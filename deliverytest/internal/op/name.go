@@ -5,15 +5,16 @@ import (
 	"strings"
 )
 
-// A Name says what an operation does, without the values that differ between messages or runs.
-// Its text is a part of the names of subtests and of the arguments of Accept. Users store that
-// text, so [Name.String] and [ID.String] must never change, and no code parses their results.
+// A Name says what a request of the service does, such as "UPDATE orders", without the values that
+// differ between messages or runs. Its text is a part of the names of subtests and of the arguments
+// of Accept. Users store that text, so [Name.String] and [ID.String] must never change, and no code
+// parses their results.
 type Name struct {
 	// Verb is the SQL verb, the Redis command or the HTTP method, or a word such as "publish".
 	Verb string
 
-	// Target is what the operation acts on: a table, a key pattern, a topic, or a host and a path.
-	// It is empty for an operation such as BEGIN.
+	// Target is what the request acts on: a table, a key pattern, a topic, or a host and a path. It
+	// is empty for a statement such as BEGIN.
 	Target string
 
 	// After is set for the COMMIT or ROLLBACK of a program in an end-to-end test. It is the
@@ -61,7 +62,7 @@ func (n Name) String() string {
 	return text
 }
 
-// A Phase says which part of a service the test has called when an operation is made.
+// A Phase says which part of a service has made a request: the message handler or the outbox relay.
 type Phase int
 
 const (
@@ -73,21 +74,22 @@ const (
 	Relaying
 )
 
-// An ID identifies an operation within its [Work]. A fault finds its operation by ID rather than by
-// position, because the position depends on all operations that came before.
+// An ID identifies one of the requests that a service makes for a message, such as the second
+// "UPDATE orders". A fault finds its request by ID rather than by position, because the position
+// depends on all requests that came before.
 type ID struct {
-	// Name says what the operation does, such as "UPDATE orders".
+	// Name says what the request does, such as "UPDATE orders".
 	Name Name
 
-	// Phase says whether the handler or the outbox relay has made the operation.
+	// Phase says whether the service's message handler or its outbox relay has made the request.
 	Phase Phase
 
-	// Occurrence is 1 for the first operation with this name in its [Work], 2 for the second, and
-	// so on. It is 0 only in the zero ID, which stands for no operation.
+	// Occurrence is 1 for the first request with this Name that the service makes for a message, 2
+	// for the second, and so on. It is 0 only in the zero ID, which stands for no request.
 	Occurrence int
 }
 
-// First returns the ID of a handler's first operation with the name n.
+// First returns the ID of a message handler's first request with the name n.
 func (n Name) First() ID { return ID{Name: n, Occurrence: 1} }
 
 // IsZero reports whether id is the zero ID, which stands for no operation.

@@ -13,7 +13,8 @@ import "slices"
 type Kind int
 
 const (
-	// Wrapped is a call that has no proxy, and that the test has wrapped in Process.Step.
+	// Wrapped is the kind of a call to a dependency that has no proxy, such as an SDK's method. The
+	// test has wrapped the call in Process.Step, so that it can get faults.
 	Wrapped Kind = iota
 
 	// Publish sends a message to a broker.
@@ -33,8 +34,8 @@ const (
 	// HTTPWrite is an HTTP request that may change something, such as a POST.
 	HTTPWrite
 
-	// HTTPResponse is the response to an HTTPWrite. The response is an operation of its own, so
-	// that a fault can lose the response after the request has taken effect.
+	// HTTPResponse is the response to an HTTPWrite. The response is reported separately from its
+	// request, so that a fault can lose the response after the request has taken effect.
 	HTTPResponse
 
 	// Query is a statement that is not of a more specific kind, such as a SELECT.
@@ -63,18 +64,18 @@ type Operation struct {
 	// Kind classifies the operation, for example as a write or a publish.
 	Kind Kind
 
-	// Name says what the operation does, without any values, such as "UPDATE orders".
+	// Name says what the request does, without any values, such as "UPDATE orders".
 	Name Name
 
-	// Text is what the trace shows for the operation, such as the whole SQL statement.
+	// Text is what the trace shows for the request, such as the whole SQL statement.
 	Text string
 
-	// Server names the backend that the operation goes to, such as "the database". The gate sets
+	// Server names the server that the request goes to, such as "the database". The engine sets
 	// this field, not the proxy.
 	Server string
 
-	// Shape is the text of a statement without its values. All rounds of a background query have
-	// the same shape.
+	// Shape is the text of a statement without its values. It is the same each time that a
+	// background query, such as a poll, is repeated.
 	Shape string
 
 	// Session is the database connection on which a statement is sent.
@@ -93,7 +94,7 @@ type Operation struct {
 	IsMigration bool
 
 	// IsAtomic is true for an autocommit write whose commit the proxy cannot postpone, such as a
-	// Redis command. The verdict Hold does not apply to such a write.
+	// Redis command. The engine cannot pause such a write before its commit, as [Hold] does.
 	IsAtomic bool
 
 	// MayLoseTx is true for a statement that follows a write in the same transaction, on a server
@@ -117,12 +118,12 @@ type Operation struct {
 	// HTTP holds the data of an HTTP request.
 	HTTP HTTPRequest
 
-	// Phase says whether the handler or the outbox relay has made the operation. [Work.Add] sets
-	// it.
+	// Phase says whether the service's message handler or its outbox relay has made the request.
+	// [Work.Add] sets it.
 	Phase Phase
 
-	// Occurrence is 1 for the first operation with this name in its [Work], 2 for the second, and
-	// so on. [Work.Add] sets it.
+	// Occurrence is 1 for the first request with this Name that the service makes for a message, 2
+	// for the second, and so on. [Work.Add] sets it.
 	Occurrence int
 
 	// IsUnrouted is true for a publish whose message none of the service's own queues takes.
@@ -148,7 +149,8 @@ type HTTPRequest struct {
 	Volatile []string
 }
 
-// ID returns the identity of o within its [Work]: its name, phase and occurrence.
+// ID returns what identifies o among the requests that the service makes for one message, such as
+// "the handler's second UPDATE orders".
 func (o Operation) ID() ID { return ID{Name: o.Name, Phase: o.Phase, Occurrence: o.Occurrence} }
 
 // IsStatement reports whether o is an SQL statement or a Redis command.
@@ -226,42 +228,43 @@ const (
 	Transient
 )
 
-// A Work records the operations that a service makes because of one message from the test.
+// A Work records the statements, publishes and other requests that a service makes because of one
+// message from the test.
 //
 // In an in-process test, a work is either one call of the handler, or the rounds of the outbox
 // relay that follow the call. In an end-to-end test, a work is everything that follows from sending
 // the message, even across restarts of the program.
 type Work struct {
-	// Message is the index of the test's message that has caused the work.
+	// Message is the index of the test's message that has caused the recorded requests.
 	Message int
 
-	// IsRelay is true if the work consists of rounds of the outbox relay rather than a call of the
-	// handler.
+	// IsRelay is true if the recorded requests come from rounds of the outbox relay rather than
+	// from a call of the message handler.
 	IsRelay bool
 
-	// Operations holds the work's operations in the order in which they were made. Each operation
-	// has a different [ID].
+	// Operations holds the service's requests for the message, such as statements and publishes, in
+	// order. Each has a different [ID].
 	Operations []Operation
 
-	// Counts holds the number of the work's operations with each name.
+	// Counts holds how often each name, such as "UPDATE orders", occurs in Operations.
 	Counts Counts
 
 	// Delivery is set if the test has sent the message to the service through a broker. It is nil
 	// for a direct call or an HTTP request.
 	Delivery *Delivery
 
-	// Unrouted holds the topics of the work's publishes that none of the service's own queues has
-	// taken.
+	// Unrouted holds the topics of those publishes in Operations that none of the service's own
+	// queues has taken.
 	Unrouted map[string]bool
 }
 
-// NewWork returns a work without operations for the test's message with the given index.
+// NewWork returns an empty record of the requests that the service makes for the test's message
+// with the given index. isRelay is true if the outbox relay makes the requests.
 func NewWork(message int, isRelay bool) *Work {
 	return &Work{Message: message, IsRelay: isRelay, Counts: Counts{}, Unrouted: map[string]bool{}}
 }
 
-// Add appends o to the work's operations, with its Phase and Occurrence set, and returns the
-// resulting ID.
+// Add appends o to w.Operations, with its Phase and Occurrence set, and returns the resulting ID.
 func (w *Work) Add(o Operation) ID {
 	w.Counts[o.Name]++
 	o.Occurrence = w.Counts[o.Name]
@@ -276,9 +279,9 @@ func (w *Work) Add(o Operation) ID {
 // relay, or one of its operations is a poll.
 func (w *Work) HasPolled() bool { return w.IsRelay || slices.ContainsFunc(w.Operations, Is(Poll)) }
 
-// Routed returns a copy of the work's first n operations, in which IsUnrouted is set for each
-// publish that no queue of the service has taken. That fact is not known yet when an operation is
-// added.
+// Routed returns a copy of the first n elements of w.Operations, in which IsUnrouted is set for
+// each publish that no queue of the service has taken. That fact is not known yet when an operation
+// is added.
 func (w *Work) Routed(n int) []Operation {
 	operations := slices.Clone(w.Operations[:n])
 	for i, o := range operations {
@@ -287,7 +290,8 @@ func (w *Work) Routed(n int) []Operation {
 	return operations
 }
 
-// Counts maps the name of an operation to a number, such as how often the operation has been made.
+// Counts maps the name of a request, such as "UPDATE orders", to a number, such as how often the
+// request has been made.
 type Counts map[Name]int
 
 // Max returns the largest number in c, or 0 if c is empty.

@@ -15,11 +15,12 @@ import (
 // A Backend is a kind of server, such as Kafka. A run opens a server of the backend when a process
 // first asks for the backend's address.
 type Backend struct {
-	// Name is what reports call the backend, such as "Kafka" or "the database". For a stubbed HTTP
-	// API it is the API's HOST or HOST:PORT.
+	// Name is what reports call this kind of server, such as "Kafka" or "the database". For a
+	// stubbed HTTP API it is the API's HOST or HOST:PORT.
 	Name string
 
-	// Port is the backend's default port, such as 9092 for Kafka, or 0 if there is none.
+	// Port is the default port of this kind of server, such as 9092 for Kafka, or 0 if there is
+	// none.
 	Port int
 
 	// IsWeb is true for a stubbed HTTP API.
@@ -35,7 +36,7 @@ type Database struct {
 	Backend
 
 	// URL returns the connection string for the server's drivers, given the proxy and the address
-	// that [Host.Attach] has returned.
+	// on which it listens, as [Host.Attach] returns them.
 	URL func(client Client, addr string) string
 
 	// Connect opens the connection pool that the test's Setup function gets, given a result of URL.
@@ -78,8 +79,9 @@ func OnServer[S any](d *Database, connect func() (*S, error), create func(*S) (S
 // first, and no other run uses it. A Server may also implement [Store], [DeadLetterCounter] or
 // [Diagnoser].
 type Server interface {
-	// Connect returns a new proxy to the server for one process. The proxy asks gate about each
-	// operation. addr is the address that the process dials to connect to the proxy.
+	// Connect returns a new proxy to the server for one process. The proxy asks gate whether to
+	// inject a fault into each request. addr is the address that the process dials to connect to
+	// the proxy.
 	Connect(gate Gate, addr *net.TCPAddr) Client
 
 	// Close releases the server, and discards its data.
@@ -95,15 +97,15 @@ type Store interface {
 	// an entry too.
 	Rows() (map[string][]string, error)
 
-	// Freeze turns a store that the test has set up into a template. Nothing uses the store
-	// afterwards, and each run starts from a Copy.
+	// Freeze marks the end of the test's setup of the store. Nothing uses the store afterwards, and
+	// each run starts from a Copy.
 	Freeze() error
 
 	// Copy returns a new store with the data of a frozen store.
 	Copy() (Store, error)
 
-	// OffsetSequences makes the store generate other IDs than the other copies of its template do.
-	// Comparing two runs then shows which values are generated.
+	// OffsetSequences makes the store generate other IDs than the other copies of the same frozen
+	// store do. Comparing two runs then shows which values are generated.
 	OffsetSequences() error
 
 	// ShiftTimes moves the store's recent and future timestamps back by the given duration, so that
@@ -252,11 +254,12 @@ func (d *Delivery) Malformed() string {
 	return ""
 }
 
-// A Host is a process under test, as a package for a backend, such as kafkatest, sees the process.
+// A Host is a running instance of the service under test, as packages such as kafkatest see it.
+// Through the Host, such a package starts proxies for the instance and sends it messages.
 type Host interface {
-	// Attach returns the process's proxy for a backend, and the proxy's address in the form
-	// HOST:PORT. If the proxy cannot be started, Attach ends the run with an error and returns a
-	// nil Client.
+	// Attach returns the process's proxy for a kind of server, such as Kafka, and the proxy's
+	// address in the form HOST:PORT. If the proxy cannot be started, Attach ends the run with an
+	// error and returns a nil Client.
 	Attach(*Backend) (Client, string)
 
 	// Send waits until the process is ready for d, and then sends d to the broker. It does not wait
@@ -277,17 +280,20 @@ type Host interface {
 	Refuse(why string)
 }
 
-// A Handle is embedded in deliverytest.Process. It lets the packages for backends get the process's
-// [Host] through [HostOf], without adding an exported method to the public type.
+// A Handle is embedded in deliverytest.Process, and holds the engine's object for that process, a
+// [Host]. Packages such as kafkatest get the object with [HostOf], so the public type needs no
+// exported method for that.
 type Handle struct {
 	// host is the engine's implementation of the process.
 	host Host
 }
 
-// NewHandle returns a [Handle] from which [HostOf] gets h.
+// NewHandle wraps h, the engine's object for a process, for embedding in deliverytest.Process.
+// [HostOf] gets h back.
 func NewHandle(h Host) Handle { return Handle{h} }
 
 func (h Handle) get() Host { return h.host }
 
-// HostOf returns the [Host] of a process, such as a *deliverytest.Process, that embeds a [Handle].
+// HostOf returns the engine's object behind a *deliverytest.Process, or behind any other value that
+// embeds a [Handle]. Packages such as kafkatest use the object to start proxies and send messages.
 func HostOf(process interface{ get() Host }) Host { return process.get() }

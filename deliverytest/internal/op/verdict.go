@@ -2,24 +2,26 @@ package op
 
 import "fmt"
 
-// A Verdict is a [Gate]'s decision about an operation, or about the response to an operation.
-// The proxy carries the verdict out. If the proxy cannot do that, it calls [RefuseVerdict].
+// A Verdict is the engine's decision whether to inject a fault into a request or its response, and
+// which fault. The proxy carries the verdict out. If the proxy cannot do that, it calls
+// [RefuseVerdict].
 type Verdict int
 
 const (
-	// Pass lets the operation go to the server, or the response go to the client, without a fault.
+	// Pass lets the request go to the server, or the response go to the client, without a fault.
 	Pass Verdict = iota
 
-	// Fail gives the client an error. As the verdict on an operation, Fail keeps the operation from
-	// the server. As the verdict on a response, Fail withholds the response of an operation that has
-	// already taken effect.
+	// Fail gives the client an error. Applied to a request, Fail keeps the request from the server.
+	// Applied to a response, Fail withholds the response although the request has already taken
+	// effect.
 	Fail
 
 	// Cut closes the client's connection, as the crash of the client's process does.
 	Cut
 
 	// Hold runs an autocommit write inside a transaction, and commits the transaction only when the
-	// write's [After] function has returned Pass. Meanwhile another process can race with the write.
+	// engine has let the write's response pass (see [After]). Meanwhile another process can race
+	// with the write.
 	Hold
 
 	// Lose discards a published message. If the publisher has asked the broker for a confirmation,
@@ -30,7 +32,7 @@ const (
 	// learns of the loss only if it has asked for that, as with RabbitMQ's mandatory flag.
 	Misroute
 
-	// Down fails an operation as a database outage does: the operation does not take effect, and its
+	// Down fails a request as a database outage does: the request does not take effect, and its
 	// session is closed. The process's other sessions are closed too if they hold state on the
 	// server, such as an advisory lock.
 	Down
@@ -42,7 +44,7 @@ const (
 	// Throttle rejects an HTTP request with the status 429, Too Many Requests.
 	Throttle
 
-	// verdictCount is the number of verdicts. It must stay the last constant.
+	// verdictCount is the number of constants of the type Verdict. It must stay the last constant.
 	verdictCount
 )
 
@@ -59,7 +61,8 @@ var verdictNames = [verdictCount]string{
 	Throttle: "Throttle",
 }
 
-// Verdicts returns all verdicts, in the order of their values.
+// Verdicts returns each decision that the engine can give a proxy, such as Pass and Fail, in the
+// order of their values.
 func Verdicts() []Verdict {
 	all := make([]Verdict, verdictCount)
 	for i := range all {
@@ -76,9 +79,9 @@ func (v Verdict) String() string {
 	return verdictNames[v]
 }
 
-// RefuseVerdict ends the run with an error, because a proxy cannot carry out the verdict v for the
-// operation with the given name, or for the response to that operation. A scenario would otherwise
-// pass although its fault was never injected.
+// RefuseVerdict ends the run with an error, because a proxy cannot carry out the engine's decision
+// v for the request with the given name, or for the response to that request. A scenario would
+// otherwise pass although its fault was never injected.
 //
 // A proxy calls RefuseVerdict in the default case of each switch on a verdict. The proxy then closes
 // the client's connection without forwarding the operation or the response. It must still call the

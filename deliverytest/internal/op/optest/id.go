@@ -10,8 +10,9 @@ import (
 
 var storedID = regexp.MustCompile(`^(relay )?(poll )?(answer to )?(.*?)(?: after (.*?))?(?: \((\d+)\))?$`)
 
-// ID returns the ID whose stored form is text, such as "relay publish orders (2)".
-// It lets the table of a test name operations as users do. The empty text gives the zero ID.
+// ID parses text, the name of a request as it appears in the names of subtests, such as "relay
+// publish orders (2)". It lets the table of a test name requests as users do. The empty text gives
+// the zero ID.
 func ID(text string) op.ID {
 	if text == "" {
 		return op.ID{}
@@ -30,5 +31,6 @@ func ID(text string) op.ID {
 	return id
 }
 
-// Name returns the name whose stored form is text, such as "poll SELECT outbox".
+// Name parses text, the name of a request as it appears in the names of subtests, such as "poll
+// SELECT outbox".
 func Name(text string) op.Name { return ID(text).Name }

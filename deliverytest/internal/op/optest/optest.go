@@ -1,7 +1,7 @@
 // Package optest helps to test proxies and the code that handles their operations.
 //
-// [TestProxy] checks that a proxy carries out each verdict of its gate. [ID] and [Name] let a table
-// test name operations as users do.
+// [TestProxy] checks that a proxy carries out each decision of the engine, such as to fail a
+// request. [ID] and [Name] let a table test name operations as users do.
 package optest
 
 import (
@@ -16,7 +16,7 @@ import (
 )
 
 // A Probe tells [TestProxy] how to make one kind of write through a proxy with a real client
-// library, and which verdicts the proxy supports for that kind of write.
+// library, and which faults the proxy can inject into that kind of write.
 type Probe struct {
 	// Write makes one SQL or Redis write, publish or HTTP write through the proxy c, which listens at
 	// addr. It returns the error that the client library reports.
@@ -26,12 +26,14 @@ type Probe struct {
 	// which injects no fault.
 	Count func(c op.Client, addr string) (int, error)
 
-	// Supports lists the verdicts that the proxy carries out for the write, apart from Pass, Fail and
-	// Cut, which every proxy supports. The proxy must refuse all other verdicts.
+	// Supports lists the engine's decisions, such as Hold, that the proxy carries out for the
+	// write, apart from Pass, Fail and Cut, which every proxy supports. The proxy must refuse all
+	// other verdicts.
 	Supports []op.Verdict
 
-	// Errors maps a verdict on the write to a text that the error of Write must contain, such as
-	// "429" for Throttle. An entry for Misroute says that the client is told of the lost message.
+	// Errors maps a fault that is injected into the write to a text that the error of Write must
+	// contain, such as "429" for Throttle. An entry for Misroute says that the client is told of
+	// the lost message.
 	Errors map[op.Verdict]string
 
 	// IsUnconfirmed is true if Write does not wait for a response from the server, so that the client
@@ -39,8 +41,9 @@ type Probe struct {
 	IsUnconfirmed bool
 }
 
-// TestProxy checks that the proxy of a backend carries out or refuses every verdict. It returns an
-// error that describes each mistake.
+// TestProxy checks that the proxy for a kind of server carries out or refuses every verdict, which
+// is a decision of the engine such as Pass or Fail. It returns an error that describes each
+// mistake.
 //
 // TestProxy gives each verdict of [op.Verdicts], and one value that is no verdict, first to a write
 // and then to the response to a write. Each case has a new server. TestProxy checks
@@ -63,7 +66,8 @@ func TestProxy(backend *op.Backend, probe Probe) error {
 	return errors.Join(errs...)
 }
 
-// A behavior is what must happen to a write under a pair of verdicts.
+// A behavior is what must happen when a proxy is told to pass a write and its response, or to
+// inject a fault: whether the write takes effect, and which error the client gets.
 type behavior struct {
 	// effects is the number of writes that take effect on the server: 0 or 1.
 	effects int
@@ -74,12 +78,13 @@ type behavior struct {
 	// errorText is a text that the client's error must contain. It may be empty.
 	errorText string
 
-	// refused is the name of the verdict that the proxy must refuse, or "" if it must refuse nothing.
+	// refused is the name of the engine's decision that the proxy must report as unsupported, such
+	// as "Hold", or "" if it must refuse nothing.
 	refused string
 }
 
-// behaviors says what each verdict on a write does, if the proxy supports the verdict and the
-// response gets the verdict Pass.
+// behaviors says what must happen to a write for each decision of the engine, such as Fail, if the
+// proxy supports the decision and the response gets no fault.
 var behaviors = map[op.Verdict]behavior{
 	op.Pass:     {effects: 1},
 	op.Fail:     {fails: true},
@@ -92,20 +97,22 @@ var behaviors = map[op.Verdict]behavior{
 	op.Throttle: {fails: true},
 }
 
-// A testCase is a pair of verdicts that [TestProxy] tries, with the expected behavior.
+// A testCase is one case of [TestProxy]: what the proxy is told to do with a write and with its
+// response, and what must happen then.
 type testCase struct {
-	// before is the verdict on the write.
+	// before is what the proxy is told to do with the write, such as Pass or Fail.
 	before op.Verdict
 
-	// after is the verdict on the response to the write.
+	// after is what the proxy is told to do with the server's response to the write, such as Cut.
 	after op.Verdict
 
-	// want is the expected behavior.
+	// want says whether the write must take effect on the server, and which error the client must
+	// get.
 	want behavior
 }
 
-// cases returns the test cases for the probe. They are derived from [op.Verdicts], so a new verdict
-// is tried on every proxy, and must be refused until a probe lists the verdict in Supports.
+// cases returns the test cases for the probe. They are derived from [op.Verdicts], so a new kind of
+// fault is tried on every proxy, and must be refused until a probe lists it in Supports.
 func (p Probe) cases() ([]testCase, error) {
 	unknown := op.Verdict(len(op.Verdicts()))
 	verdicts := append(op.Verdicts(), unknown)
@@ -126,7 +133,7 @@ func (p Probe) cases() ([]testCase, error) {
 		cases = append(cases, testCase{v, op.Pass, want})
 	}
 
-	// A verdict on the response comes too late to undo the write.
+	// A fault in the response comes too late to undo the write.
 	for _, v := range verdicts {
 		switch v {
 		case op.Pass: // Pass for both verdicts has been added above.
@@ -137,7 +144,8 @@ func (p Probe) cases() ([]testCase, error) {
 		}
 	}
 
-	// A held write has not been committed when its response gets a verdict.
+	// With Hold, the write is still uncommitted when its response gets a fault, so it has no
+	// effect.
 	if slices.Contains(supported, op.Hold) {
 		cases = append(cases,
 			testCase{op.Hold, op.Cut, behavior{fails: true}},
@@ -146,8 +154,8 @@ func (p Probe) cases() ([]testCase, error) {
 	return cases, nil
 }
 
-// run makes the probe's write on a new server, and returns an error unless the write behaves as the
-// test case expects.
+// run makes the write of probe.Write on a new server, and returns an error unless the write behaves
+// as the test case expects.
 func (c testCase) run(backend *op.Backend, probe Probe) (err error) {
 	server, err := backend.Open()
 	if err != nil {
@@ -192,8 +200,8 @@ func (c testCase) run(backend *op.Backend, probe Probe) (err error) {
 	return g.check(c.want.refused)
 }
 
-// withLink calls use with a new link to server. It returns when the server has dealt with all
-// connections of the link.
+// withLink calls use with a new proxy for server. It returns when the server has dealt with all
+// connections of the proxy.
 func withLink(server op.Server, g *gate, use func(*op.Link) error) error {
 	l, err := op.Listen(server, g)
 	if err != nil {
@@ -205,16 +213,17 @@ func withLink(server op.Server, g *gate, use func(*op.Link) error) error {
 	return use(l)
 }
 
-// A gate is an [op.Gate] that gives fixed verdicts to the first write and to its response. It cuts
-// the connection of each later write, so that a client library's retry cannot hide the verdict.
+// A gate stands in for the engine. It gives the proxy fixed decisions, such as Fail, for the first
+// write and for its response. It cuts the connection of each later write, so that a client
+// library's retry cannot hide the fault.
 type gate struct {
-	// before is the verdict on the first write.
+	// before is what the proxy is told to do with the first write, such as Pass or Fail.
 	before op.Verdict
 
-	// after is the verdict on the response to the first write.
+	// after is what the proxy is told to do with the response to the first write, such as Cut.
 	after op.Verdict
 
-	// done is closed when the gate expects no further call about the first write.
+	// done is closed when the proxy has nothing more to report about the first write.
 	done chan struct{}
 
 	// mu guards the fields below.
@@ -223,10 +232,11 @@ type gate struct {
 	// writes is the number of writes that the proxy has asked about.
 	writes int
 
-	// responses is the number of times that the proxy has called the first write's After function.
+	// responses is the number of times that the proxy has reported the server's response to the
+	// first write.
 	responses int
 
-	// refusals holds the argument of each call of Refuse.
+	// refusals holds each error message with which the proxy has ended the run, by calling Refuse.
 	refusals []string
 }
 
@@ -264,8 +274,9 @@ func (g *gate) Refuse(why string) {
 	g.refusals = append(g.refusals, why)
 }
 
-// check returns an error if the proxy has reported the first write's response more than once, or has
-// not refused exactly the verdict with the name refused. The empty name allows no refusal.
+// check returns an error if the proxy has reported the first write's response more than once, or
+// has not reported as unsupported exactly the decision named refused, such as "Hold". The empty
+// name allows no such report.
 func (g *gate) check(refused string) error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
