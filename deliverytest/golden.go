@@ -39,9 +39,10 @@ var (
 	filesInUse sync.Map
 )
 
-// claimGoldenFile returns the path of the golden file for t and the test method, relative to the
-// package's directory, such as testdata/deliverytest/TestCredit.Messages.json. It reserves the path
-// until t ends, and returns an error if the path is already reserved.
+// claimGoldenFile returns the path of the golden file for t and the method of Service that t has
+// called, relative to the package's directory, such as
+// testdata/deliverytest/TestCredit.Messages.json. It reserves the path until t ends, and returns an
+// error if the path is already reserved.
 func claimGoldenFile(t *testing.T, method plan.Method) (string, error) {
 	base := notInFileName.ReplaceAllString(t.Name(), "_") + "." + string(method) + ".json"
 	name := filepath.Join("testdata", "deliverytest", base)
@@ -71,8 +72,9 @@ func compareWithGoldenFile(t *testing.T, test *engine.Test, name string) (note s
 	} else if err != nil {
 		return "", err
 	}
-	// A difference may come from a value that Setup generates, such as a random ID. Run Setup again
-	// to find such values, so that the next comparison replaces them by placeholders.
+	// A difference may come from a value that the test's Setup function generates, such as a random
+	// ID in an initial row. Run Setup again to find such values, so that the next comparison
+	// replaces them by placeholders.
 	if len(recorder.Diff(golden, final)) > 0 {
 		if err := test.LearnSetup(); err != nil {
 			return "", err

@@ -20,20 +20,22 @@ import (
 // service to the test's database, brokers and stubs.
 type Process struct {
 	handle
-	// process is the engine's side of this instance. It injects faults into the instance's
-	// operations.
+	// process implements the methods of Process. It owns the proxies of this instance of the
+	// service, and injects faults into the instance's statements, publishes and other calls.
 	process *engine.Process
 	// database is the kind of SQL server that the test uses, such as PostgreSQL.
 	database *op.Database
-	// sources finds the source line of an operation, for the trace that a failure prints.
+	// sources finds the line of the service's code that makes a statement or publish, for the trace
+	// that a failure prints.
 	sources *source.Index
-	// hosts maps the sandbox.Address of each HTTP API that is stubbed with Serve to its
-	// *op.Backend. All processes of a test share the map.
+	// hosts maps the host and port (a sandbox.Address) of each HTTP API that is stubbed with Serve
+	// to the *op.Backend that creates the API's stub server for each run. All processes of a test
+	// share the map.
 	hosts *sync.Map
 }
 
 // handle is an unexported name for op.Handle. Process embeds it, so that modules such as kafkatest
-// can get at the engine without an exported field or method in Process.
+// can ask for a proxy to their broker without an exported field or method in Process.
 type handle = op.Handle
 
 // URL returns the address at which the service connects to the database of the current run. The
@@ -41,15 +43,15 @@ type handle = op.Handle
 // PostgreSQL, it has the form postgres://USER:PASSWORD@127.0.0.1:PORT/NAME?sslmode=disable.
 func (p *Process) URL() string { return p.database.URL(p.process.Attach(&p.database.Backend)) }
 
-// Cleanup registers f to be called after the process has ended. Use it to release what Start has
-// opened, such as a connection pool.
+// Cleanup registers f to be called after the process has ended. Use it to release what
+// [Service.Start] has opened, such as a connection pool.
 func (p *Process) Cleanup(f func()) { p.process.Cleanup(f) }
 
 // Relay registers a function that performs one round of the service's outbox relay, or of another
 // background worker that handles stored rows. round must return when it has handled one batch, and
 // must not wait for the next batch. An error from round appears in the trace, but does not fail the
-// test. Call Relay in Start, once for each worker. An end-to-end test does not need Relay, because
-// the program runs its own relay.
+// test. Call Relay in [Service.Start], once for each worker. An end-to-end test does not need
+// Relay, because the program runs its own relay.
 //
 // After each message, the test calls round repeatedly until a call does nothing. The test injects
 // faults into the relay's operations too, and lets the relays of two replicas race. If rows are
@@ -58,9 +60,10 @@ func (p *Process) Cleanup(f func()) { p.process.Cleanup(f) }
 func (p *Process) Relay(round func(ctx context.Context) error) { p.process.Relay(round) }
 
 // Publish simulates publishing body to topic: it adds the message to the final state of the run.
-// Each call is an operation, into which the test can inject a fault. Call Publish from the fake of
-// any client whose effects cannot be undone, such as a publisher, an email sender or a payment
-// client. The fake must return the error of Publish as the real client would return its own.
+// The test can inject a fault, such as an error or a crash, at each call. Call Publish from the
+// fake of any client whose effects cannot be undone, such as a publisher, an email sender or a
+// payment client. The fake must return the error of Publish as the real client would return its
+// own.
 //
 // body is a string, a []byte, or a value that [encoding/json.Marshal] accepts. To have the key or
 // the headers of a message compared, pass a struct that holds them together with the payload.
@@ -69,10 +72,11 @@ func (p *Process) Publish(topic string, body any) error {
 	return p.process.Publish(topic, body)
 }
 
-// Step runs call as an operation with the given name, so that the test can inject faults into it.
-// Use Step for a call that goes through none of the test's proxies, such as a request to a fake
-// cache. Step returns the error of call or an injected error. An injected error comes either
-// instead of the call, or after the call has succeeded.
+// Step runs call, and lets the test inject faults into it, as into an SQL statement. name
+// identifies the call in traces and in the names of subtests. Use Step for a call that goes through
+// none of the test's proxies, such as a request to a fake cache. Step returns the error of call or
+// an injected error. An injected error comes either instead of the call, or after the call has
+// succeeded.
 //
 // The first word of name identifies the server. For example, an outage that begins at "redis SETNX"
 // also fails "redis DEL".
@@ -84,7 +88,7 @@ func (p *Process) Step(name string, call func() error) error {
 }
 
 // Serve stubs the HTTP API at host: handler responds to the requests that the service sends there.
-// Call Serve in Start. host may end in a port other than 80 and 443.
+// Call Serve in [Service.Start]. host may end in a port other than 80 and 443.
 //
 //	p.Serve("api.mail.example", deliverytest.Reply(`{"id": "m1"}`))
 //
@@ -146,9 +150,9 @@ func State[T, V any](p *Process, name string, create func() T, read func(T) V) T
 	return value
 }
 
-// A Program describes the executable that [Process.Run] builds and starts in an end-to-end test.
+// A Program describes the executable that [Process.Run] compiles and starts in an end-to-end test.
 type Program struct {
-	// Path is the directory of the program's main package, which the test builds once. If Open is
+	// Path is the directory of the program's main package, which the test compiles once. If Open is
 	// set, Path may name a prebuilt binary instead. Path is absolute, or relative to the directory
 	// of the test.
 	Path string
@@ -162,7 +166,8 @@ type Program struct {
 	Dir string
 	// Port is the TCP port on which the program serves requests, or 0 if it serves none. Use a port
 	// that [Process.FreePort] has returned, or pass the port to [Process.Sender] or [Process.Addr].
-	// Otherwise only one instance of the program can run at a time, and the test tries no races.
+	// Otherwise only one instance of the program can run at a time, and the test tries no races
+	// between two instances.
 	Port int
 	// Routes redirects the program's connections to further servers that the test provides, such as
 	// a fake SMTP server. The test injects no faults into a server of your own.
@@ -182,9 +187,9 @@ type Program struct {
 	Open bool
 }
 
-// Run builds and starts a program as a part of p, which makes the test an end-to-end test. Call Run
-// in Start. To simulate a crash, the test kills the program. If the program exits after a fault,
-// the test starts it again.
+// Run compiles a program and starts it as a child process that belongs to p, which makes the test
+// an end-to-end test. Call Run in [Service.Start]. To simulate a crash, the test kills the program.
+// If the program exits after a fault, the test starts it again.
 //
 // Run returns when the program is ready. A program with a [Program.Port] is ready when it accepts
 // connections there. Any other program is ready when it has subscribed to a broker or polls the

@@ -76,9 +76,9 @@ type Service[M any] struct {
 	// handle the message.
 	DeadLetters []string
 
-	// StopAt lists topics whose messages the test withholds from the program's own consumers. Use
-	// it to test one flow at a time in a program that consumes what it publishes. Each entry is
-	// "publish:" followed by a pattern of topics, such as "publish:tasks.*".
+	// StopAt lists topics whose published messages the test withholds from the program's own
+	// consumers. Use it to test one flow at a time in a program that consumes what it publishes.
+	// Each entry is "publish:" followed by a pattern of topics, such as "publish:tasks.*".
 	//
 	// A publish to such a topic still gets all its faults and is part of the final state. But the
 	// program's consumers never get the message and no run waits for them, so the test says nothing
@@ -96,9 +96,9 @@ type Service[M any] struct {
 	// of Timeout without progress.
 	Timeout time.Duration
 
-	// Attempts is the number of times that an operation fails in a simulated outage, before its
-	// server works again. The default is 12 in an in-process test. It is 6 in an end-to-end test,
-	// which must wait for the program's backoff after each attempt.
+	// Attempts is the number of times that an operation, such as a statement or a publish, fails in
+	// a simulated outage, before its server works again. The default is 12 in an in-process test.
+	// It is 6 in an end-to-end test, which must wait for the program's backoff after each attempt.
 	Attempts int
 
 	// accepted holds the known failures that calls of Accept have told the test to tolerate.

@@ -112,8 +112,8 @@ func (s Service[M]) validate(method plan.Method, messages int) error {
 	return nil
 }
 
-// spec converts s and its messages to an engine.Spec. The engine is not generic, so the Spec refers
-// to each message by its index in messages.
+// spec converts s and its messages to the configuration for package engine, which runs the test.
+// That package is not generic, so the Spec refers to each message by its index in messages.
 func (s Service[M]) spec(method plan.Method, messages []M, database *op.Database, sources *source.Index) *engine.Spec {
 	spec := &engine.Spec{
 		Method:      method,
@@ -144,7 +144,8 @@ func (s Service[M]) spec(method plan.Method, messages []M, database *op.Database
 	spec.Setup = func(p *engine.Process) error {
 		client, addr := p.Attach(&database.Backend)
 		if client == nil {
-			// Attach has failed, and has already ended the run with its error.
+			// No proxy to the database could be opened, and Attach has already ended the run with
+			// that error.
 			return nil
 		}
 		url := database.URL(client, addr)

@@ -16,7 +16,7 @@ import (
 // This is the only case in which the length of an outage is measured in time, since the question is
 // how long the service pauses. A busy machine makes pauses longer, and never shorter, whereas a
 // real backoff stays equal or grows. Each pause therefore counts only as much as the shortest pause
-// from there on. If the pauses are still long enough, the engine repeats the run while no other run
+// from there on. If the pauses are still long enough, the test repeats the run while no other run
 // competes for the processor; see [State.HasEndedByTime].
 
 const (
@@ -40,11 +40,11 @@ type deliveries struct {
 	// limit is the number of deliveries after which the broker drops the message, or 0 for no
 	// limit.
 	limit int
-	// attempts is how often the outage had made an operation fail by the time of the latest
-	// requeue.
+	// attempts is how often the outage had made the same statement or call fail by the time at
+	// which the consumer last requeued its message.
 	attempts int
-	// maxPerDelivery is the highest number of failed attempts within a single delivery of the
-	// message.
+	// maxPerDelivery is the highest number of times that the outage has made the same statement or
+	// call fail within a single delivery of the message.
 	maxPerDelivery int
 }
 

@@ -12,20 +12,24 @@ type Fault struct {
 	Kind *Kind
 	// Message is the index of the test's message during whose handling the fault is injected.
 	Message int
-	// Operation is the operation that meets the fault. It is zero for a fault that the script of
-	// the scenario injects between operations; see [State.Begin].
+	// Operation identifies the statement, publish or other call at which the fault is injected,
+	// such as the second "UPDATE orders". It is zero for a fault that is tied to no call, such as
+	// the restart of a broker; see [State.Begin].
 	Operation op.ID
-	// AwaitsNextMessage is true if the operation hangs until the test has sent the next message.
+	// AwaitsNextMessage is true if the statement or call at which the fault is injected hangs until
+	// the test has sent the next message.
 	AwaitsNextMessage bool
-	// IsOptional is true if the run may lack the operation, because no fault-free run has shown
-	// what the service does in this scenario.
+	// IsOptional is true if it is no error when the service never makes the statement or call at
+	// which the fault is to be injected, because no fault-free run has shown what the service does
+	// in this scenario.
 	IsOptional bool
-	// IsAtFirst is true if the fault is injected at whichever operation comes first, in place of
-	// the one that Operation names. Acknowledgements and unconfirmed publishes do not count. This
-	// serves a backlog, since a program may make other operations for a batch than for a single
-	// message.
+	// IsAtFirst is true if the fault is injected at whichever statement or call comes first for the
+	// message, in place of the one that the field Operation names. Acknowledgements and unconfirmed
+	// publishes do not count. This serves a backlog of messages, since a program may make other
+	// calls for a batch than for a single message.
 	IsAtFirst bool
-	// Lock names a lock that is deleted while the operation is paused, or is "".
+	// Lock names a lock of the service, such as a Redis key, that the test deletes while the fault
+	// pauses the lock's holder. It is "" for most faults.
 	Lock string
 }
 
@@ -33,7 +37,7 @@ type Fault struct {
 type Phase int
 
 const (
-	// Pending means that the fault's operation has not come yet.
+	// Pending means that the fault has not been injected yet.
 	Pending Phase = iota
 	// Active means that the fault has been injected. An outage is going on in this phase.
 	Active
@@ -43,40 +47,45 @@ const (
 
 // An Injection holds a fault, and records what has happened to the fault during one run.
 type Injection struct {
-	// Fault says what to inject, and where.
+	// Fault is the planned fault whose progress the other fields record, such as a crash before the
+	// COMMIT for the first message.
 	Fault
 	// Phase says whether the fault is still to be injected, has been injected, or is over.
 	Phase Phase
-	// IsInRelay is true if the fault was injected at an operation of the outbox relay, rather than
-	// at an operation of the handler.
+	// IsInRelay is true if the fault was injected at a statement or publish of the outbox relay,
+	// rather than of the message handler.
 	IsInRelay bool
-	// HasLaterOperation is true if, after the fault, the service has sent another operation to the
-	// same server as part of the same [op.Work]. Only then does an outage differ from a single
-	// failure.
+	// HasLaterOperation is true if, after the fault, the service has used the same server again
+	// within the same delivery of a message, or the same activity of the outbox relay. Only then
+	// does an outage differ from a single failure.
 	HasLaterOperation bool
 
 	// work is the delivery of a message, or the activity of the relay, during which the fault was
 	// injected. It is nil until then.
 	work *op.Work
-	// server is the server of the operation that has met the fault.
+	// server names the database, broker or API that the service was calling when the fault was
+	// injected.
 	server string
-	// failures counts how often the fault has made each operation fail. It is nil before the first failure.
+	// failures counts how often the fault has made each statement or call fail, by its name, such
+	// as "UPDATE orders". It is nil before the first failure.
 	failures op.Counts
-	// lastFailure is the time at which the fault has last made an operation fail.
+	// lastFailure is the time at which the fault has last made a statement or call fail.
 	lastFailure time.Time
 	// backoff is the longest time between two consecutive failures that the fault has caused.
 	backoff time.Duration
-	// deliveries follows a consumer that sends its message back during an outage.
+	// deliveries records how often and how quickly the consumer requeues its message during an
+	// outage.
 	deliveries deliveries
 	// isAcknowledged is true if a handler has acknowledged its message after the fault, without
-	// repeating the operation.
+	// repeating the statement or call that the fault has hit.
 	isAcknowledged bool
 	// isSessionLost is true if an outage has ended a session of the database.
 	isSessionLost bool
 }
 
-// meet returns the effect of the fault on o, which is the latest operation of w.
-// attempts is the length of an outage; see [State.Attempts].
+// meet returns what the fault does to the statement or call o, such as failing it. w lists the
+// service's calls for the current message, of which o is the latest. attempts is the number of
+// failures after which an outage ends; see [State.Attempts].
 func (f *Injection) meet(w *op.Work, o op.Operation, attempts int, now time.Time) Effect {
 	if f.IsAtFirst && f.awaits(w) && o.Kind != op.Ack && !lacksResponse(o) {
 		f.Operation = o.ID()
@@ -86,8 +95,8 @@ func (f *Injection) meet(w *op.Work, o op.Operation, attempts int, now time.Time
 	case f.isAt(w, o.ID()):
 		effect = f.inject(w)
 		f.server = o.Server
-		// Only the first failure of an outage ends a session. A driver repeats a statement by
-		// itself on a dead session, and that would count as an attempt of the service.
+		// Only the first failure of an outage ends a database session. A driver repeats a statement
+		// by itself on a dead session, and that would count as an attempt of the service.
 		if effect.Then == KeepFailing && o.IsStatement() {
 			effect.Before = op.Down
 			effect.Remark = "FAILS, and its session ends"
@@ -114,13 +123,16 @@ func (f *Injection) meet(w *op.Work, o op.Operation, attempts int, now time.Time
 	return effect
 }
 
-// awaits reports whether the operation of the fault is still to come in w.
+// awaits reports whether the fault is still to be injected, and is planned for the message whose
+// handling w records.
 func (f *Injection) awaits(w *op.Work) bool { return f.Phase == Pending && f.Message == w.Message }
 
-// isAt reports whether the fault is to be injected now, at the given operation of w.
+// isAt reports whether the fault is to be injected now, at the statement or call with the given id,
+// which the service makes for the message of w.
 func (f *Injection) isAt(w *op.Work, id op.ID) bool { return f.awaits(w) && f.Operation == id }
 
-// inject records that an operation of w meets the fault, and returns the fault's effect.
+// inject marks the fault as injected during the handling of w's message, and returns what the fault
+// does to the current statement or call.
 func (f *Injection) inject(w *op.Work) Effect {
 	f.Phase = Active
 	f.work = w
@@ -130,7 +142,8 @@ func (f *Injection) inject(w *op.Work) Effect {
 	return effect
 }
 
-// isInjected reports whether the fault is no longer pending, and is more than the pause of a race.
+// isInjected reports whether the fault is no longer pending, not counting a fault that only pauses
+// a process so that another process can race with it.
 func (f *Injection) isInjected() bool { return f.Phase != Pending && !f.Kind.IsRace() }
 
 // isDown reports whether the fault is an outage that has begun and has not ended yet.
@@ -152,8 +165,9 @@ func (f *Injection) recordFailure(o op.Operation, attempts int, now time.Time) {
 	}
 }
 
-// endIfDue ends an outage when an operation has failed for the given number of attempts. The outage
-// goes on if the consumer requeues its message so quickly that the broker would drop the message.
+// endIfDue ends an outage when the same statement or call has failed for the given number of
+// attempts. The outage goes on if the consumer requeues its message so quickly that the broker
+// would drop the message.
 func (f *Injection) endIfDue(attempts int) {
 	d := &f.deliveries
 	failures := f.failures.Max()

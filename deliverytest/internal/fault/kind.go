@@ -9,36 +9,43 @@ import "github.com/deliverylint/deliverylint/deliverytest/internal/op"
 // A Kind is one thing that can go wrong, such as a crash or a duplicate delivery.
 // Each kind is a row of [Table].
 type Kind struct {
-	// Name is a part of the names of subtests, and of the arguments of Accept. Users store the
-	// name, so it never changes. It is empty for a kind that only serves a scenario of another
-	// kind, as a pause serves a race.
+	// Name, such as "crash", appears in the names of subtests, and in the arguments of
+	// Service.Accept, by which a test tolerates a known failure. Users store the name, so it never
+	// changes. It is empty for a kind that only serves a scenario of another kind, as a pause
+	// serves a race.
 	Name string
-	// Class says which group names in an Accept, "fault" or "redelivery", include this kind.
+	// Class is the group of faults, "fault" or "redelivery", by whose name a test can tolerate the
+	// failures of this kind in a call of Service.Accept.
 	Class Class
-	// Repeats lists the kinds whose wrong results this kind can show too. An Accept for one of
-	// the listed kinds also covers the same wrong result under this kind.
+	// Repeats lists other kinds of fault that can expose the same bugs as this kind. If a test
+	// tolerates a wrong result under a listed kind, with Service.Accept, then the same wrong result
+	// is tolerated under this kind.
 	Repeats []*Kind
 
-	// Fits reports whether an operation gets a scenario with this fault. It is nil for a kind
-	// that is not tried at each operation. Package plan then chooses where the fault goes.
+	// Fits reports whether this fault applies to a statement, publish or other call of the service,
+	// so that a scenario injects it there. It is nil for a kind that is not tried at each call.
+	// Package plan then chooses where the fault goes.
 	Fits func(op.Operation) bool
-	// When is the format of a clause that describes the fault. Its arguments are the operation
-	// and the name of the operation's server. It is set if Fits is set.
+	// When is the fmt format of a clause that describes the fault in reports, such as "%[1]s fails
+	// once". Its arguments are the names of the affected statement or call and of its server. It is
+	// set if Fits is set.
 	When string
-	// Effect is what happens to the operation that meets the fault.
+	// Effect is what happens to the statement or call at which the fault is injected: for example,
+	// it fails or hangs.
 	Effect
-	// Prolongs is the kind of which this kind is a longer form, or nil. The two are the same
-	// for a service that does not use the server again after the first error.
+	// Prolongs is the kind of which this kind is a longer form, as an outage is of a single
+	// failure, or is nil. The two are the same for a service that does not use the server again
+	// after the first error.
 	Prolongs *Kind
 
 	// MayStall is true if a program that makes no progress after the fault has shown a bug.
 	// After other faults, a timeout only means that the test cannot tell.
 	MayStall bool
-	// IsNoticedLate is true if a client may notice the fault only when its long poll ends.
-	// The program then gets twice its usual time.
+	// IsNoticedLate is true if a client may notice the fault only when its long poll ends. The
+	// program then gets twice as long before the test times out.
 	IsNoticedLate bool
-	// SlowsStart is true if the statements that a server makes as it starts are held back, so that
-	// a request arrives before they are done.
+	// SlowsStart is true if the statements that the program under test makes as it starts, such as
+	// migrations, are held back, so that an HTTP request arrives before they are done.
 	SlowsStart bool
 	// AddsMessage is true if the service gets a message that the fault-free run lacks.
 	// The rows and publishes that such a message adds are tolerated.
@@ -48,26 +55,29 @@ type Kind struct {
 	IsPlainDuplicate bool
 	// RacesHandlers is true if the handlers of two replicas run at once.
 	RacesHandlers bool
-	// IsAcceptedByName is true if an Accept with only the Name covers every wrong result.
+	// IsAcceptedByName is true if a test can tolerate every failure under this kind of fault by
+	// passing just the kind's name to Service.Accept, as in Accept("race", reason).
 	IsAcceptedByName bool
 }
 
-// A Class is a group of kinds of fault that an Accept can name with one word, such as "redelivery".
+// A Class is a group of kinds of fault whose failures a test can tolerate together, by passing one
+// word such as "redelivery" to Service.Accept.
 type Class int
 
 const (
-	// NoClass marks a kind of fault that belongs to no group, so that an Accept must use the kind's
-	// own name.
+	// NoClass marks a kind of fault that belongs to no group, so that a test must use the kind's
+	// own name to tolerate its failures with Service.Accept.
 	NoClass Class = iota
 	// Redelivery is the class of the faults that make a message come again. It includes all kinds
-	// of the class [AnyFault]. An Accept calls it "redelivery".
+	// of the class [AnyFault]. Its name in a call of Service.Accept is "redelivery".
 	Redelivery
-	// AnyFault is the class of the crashes and errors that can hit an operation of any service. An
-	// Accept calls it "fault".
+	// AnyFault is the class of the crashes and errors that can hit a statement or call of any
+	// service. Its name in a call of Service.Accept is "fault".
 	AnyFault
 )
 
-// String returns the name under which users store c, such as "redelivery".
+// String returns the name by which users refer to c in a call of Service.Accept, such as
+// "redelivery".
 func (c Class) String() string { return [...]string{"", "redelivery", "fault"}[c] }
 
 // IsIn reports whether k belongs to the class c.
@@ -75,7 +85,8 @@ func (k *Kind) IsIn(c Class) bool {
 	return k.Class == c || k.Class == AnyFault && c == Redelivery
 }
 
-// IsNamed reports whether a name in an Accept stands for k, as its own name or as its class.
+// IsNamed reports whether name, a fault's name from a call of Service.Accept, stands for k: it is
+// k's own name, such as "crash", or the name of a group that includes k, such as "fault".
 func (k *Kind) IsNamed(name string) bool {
 	for _, c := range []Class{Redelivery, AnyFault} {
 		if name == c.String() {
@@ -85,55 +96,64 @@ func (k *Kind) IsNamed(name string) bool {
 	return name == k.Name
 }
 
-// An Effect is what a fault does to one operation, such as failing it or holding it back. The zero
-// Effect lets the operation pass.
+// An Effect is what a fault does to one operation of the service (a statement, publish or other
+// call), such as failing it or holding it back. The zero Effect lets the operation pass.
 type Effect struct {
-	// Before tells the proxy what to do with the operation before it reaches the server, such as to
-	// pass it on or to fail it.
+	// Before tells the proxy what to do with the service's request before it reaches the server,
+	// such as to pass it on or to fail it.
 	Before op.Verdict
-	// After tells the proxy what to do with the server's response to the operation.
+	// After tells the proxy what to do with the server's response, such as to pass it on or to
+	// replace it by an error.
 	After op.Verdict
-	// Hang says for how long the operation is held back first.
+	// Hang says for how long the proxy holds back the service's request before the rest of the
+	// fault happens.
 	Hang Hang
-	// Then is what the fault does beyond the operation itself, such as killing the process.
+	// Then is what the fault does beyond passing or failing the current request, such as killing
+	// the process.
 	Then FollowUp
-	// Lock is a lock that is deleted while the operation is paused, or "". It is a copy of [Fault.Lock].
+	// Lock names a lock, such as a Redis key, that the test deletes while the lock's holder is
+	// paused, or is "". It is a copy of [Fault.Lock].
 	Lock string
-	// Remark is the text that the trace prints beside the operation, such as "FAILS".
+	// Remark is the text that the trace prints beside the affected statement or call, such as
+	// "FAILS".
 	Remark string
 }
 
-// A Hang says what a held operation waits for. Package idle turns it into a duration.
+// A Hang says until when a fault holds back a statement or call of the service. Package idle turns
+// it into a duration.
 type Hang int
 
 const (
-	// NoHang means that the operation is not held back.
+	// NoHang means that the fault does not delay the service's statement or call.
 	NoHang Hang = iota
-	// UntilOthersGoOn holds an operation back for long enough that code which wrongly does not wait
-	// for the operation shows its bug, for example by acknowledging the message too early.
+	// UntilOthersGoOn holds a statement or call back for long enough that code which wrongly does
+	// not wait for the response shows its bug, for example by acknowledging the message too early.
 	UntilOthersGoOn
-	// UntilNextMessage holds an operation back until the test has sent the next message, and the
-	// service has had time to store that message.
+	// UntilNextMessage holds a statement or call back until the test has sent the next message, and
+	// the service has had time to store that message.
 	UntilNextMessage
-	// ForOnePeriod holds an operation back for about a second, the period of a short polling loop,
-	// since a program may notice its next message, or a signal, only once in each round of such a
-	// loop.
+	// ForOnePeriod holds a statement or call back for about a second, the period of a short polling
+	// loop, since a program may notice its next message, or a signal, only once in each round of
+	// such a loop.
 	ForOnePeriod
 )
 
-// A FollowUp is what a fault does beyond passing or failing its operation, such as killing the
-// process.
+// A FollowUp is what a fault does beyond passing or failing one statement or call, such as killing
+// the process.
 type FollowUp int
 
 const (
-	// Continue means that the fault affects only its own operation, and the process goes on.
+	// Continue means that the fault affects only the statement or call at which it is injected, and
+	// the process goes on.
 	Continue FollowUp = iota
-	// KeepFailing makes the later operations of the same work on the same server fail too.
+	// KeepFailing starts an outage: later calls to the same server fail too, within the same
+	// delivery of a message or the same activity of the outbox relay.
 	KeepFailing
-	// Kill kills the process, after the operation has been held back for the time that
+	// Kill kills the process, after its statement or call has been held back for the time that
 	// [Effect.Hang] says.
 	Kill
-	// Terminate sends SIGTERM to the process before the operation hangs.
+	// Terminate sends SIGTERM to the process, and then holds back the process's current statement
+	// or call.
 	Terminate
 	// Yield pauses the process, and lets the other process of a race go on.
 	Yield
@@ -143,7 +163,8 @@ const (
 // fails in that case.
 func (e Effect) IsRace() bool { return e.Then == Yield || e.Before == op.Hold }
 
-// IsAmbiguous reports whether the operation takes effect, although its caller gets an error.
+// IsAmbiguous reports whether e lets a statement or call take effect, although its caller gets an
+// error.
 func (e Effect) IsAmbiguous() bool { return e.After == op.Fail }
 
 // GivesError reports whether the code under test gets an error that it could ignore.

@@ -8,17 +8,19 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
-// A State follows the faults of one run. The zero State has no faults.
+// A State records which faults of one run have been injected, and decides when to inject the
+// others. The zero State has no faults.
 //
 // The faults are injected in order: each waits until all earlier faults have been injected.
 // The last fault is the one that the scenario tests. An earlier fault leads the service to an
 // operation that the fault-free run lacks, as a failed publish gives work to a fallback relay.
 type State struct {
-	// Attempts is how often an operation must fail to end an outage. It should exceed the limit of
-	// most bounded retries. An outage does not end by time, because a service that gives up would
-	// then pass on a slow machine.
+	// Attempts is how often the same statement or call must fail to end an outage. It should exceed
+	// the limit of most bounded retries. An outage does not end by time, because a service that
+	// gives up would then pass on a slow machine.
 	Attempts int
-	// Injections has an element for each fault of the scenario.
+	// Injections holds the scenario's faults in the order of their injection, each with its
+	// progress in this run.
 	Injections []Injection
 }
 
@@ -29,7 +31,8 @@ func (s *State) Add(faults ...Fault) {
 	}
 }
 
-// Clone returns a copy of s whose phases do not change when the run goes on.
+// Clone returns a copy of s that keeps showing which faults are injected at this moment, while the
+// run goes on.
 func (s *State) Clone() State {
 	return State{Attempts: s.Attempts, Injections: slices.Clone(s.Injections)}
 }
@@ -53,7 +56,7 @@ func (s *State) next() *Injection {
 	return nil
 }
 
-// has reports whether the predicate is holds for any fault of the run.
+// has reports whether the given function returns true for any fault of the run.
 func (s *State) has(is func(*Injection) bool) bool {
 	for i := range s.Injections {
 		if is(&s.Injections[i]) {
@@ -63,8 +66,9 @@ func (s *State) has(is func(*Injection) bool) bool {
 	return false
 }
 
-// Meet appends the operation o to the work w, and returns what the faults of the run do to o. The
-// result is the zero Effect for most operations. At most one fault affects an operation.
+// Meet appends the operation o, such as a statement, to w, the record of the operations for the
+// current message. It returns what the faults of the run do to o, such as failing it. The result is
+// the zero Effect for most operations. At most one fault affects an operation.
 func (s *State) Meet(w *op.Work, o op.Operation, now time.Time) Effect {
 	w.Add(o)
 	o = w.Operations[len(w.Operations)-1]
@@ -78,9 +82,9 @@ func (s *State) Meet(w *op.Work, o op.Operation, now time.Time) Effect {
 	return Effect{}
 }
 
-// MeetPoll returns what the next pending fault does to one execution of the named background query.
-// Unlike [State.Meet], it adds nothing to w, since a poll counts as an operation only when it finds
-// work.
+// MeetPoll returns what the next pending fault does to one execution of the named polling query.
+// Unlike [State.Meet], it does not add the query to w, the record of the calls for the current
+// message, since a poll is recorded only when it finds rows to handle.
 func (s *State) MeetPoll(w *op.Work, name op.Name) Effect {
 	if f := s.next(); f != nil && f.isAt(w, name.First()) {
 		return f.inject(w)
@@ -88,8 +92,9 @@ func (s *State) MeetPoll(w *op.Work, name op.Name) Effect {
 	return Effect{}
 }
 
-// MeetReturn is told that the handler of an in-process test has returned nil for w. The return
-// stands for the acknowledgement. MeetReturn reports whether the process crashes there.
+// MeetReturn is told that the handler of an in-process test has returned nil for the message whose
+// handling w records. The return stands for the acknowledgement. MeetReturn reports whether the
+// process crashes there.
 func (s *State) MeetReturn(w *op.Work) (crashes bool) {
 	for i := range s.Injections {
 		if f := &s.Injections[i]; f.isInjected() && f.work == w {
@@ -109,25 +114,26 @@ func (s *State) Requeued(r op.Requeue, now time.Time) {
 	}
 }
 
-// Begin marks the next pending fault as injected. A scenario's script calls Begin for a fault that
-// the script itself injects between operations, such as the restart of a broker.
+// Begin marks the next pending fault as injected. The code that drives a scenario calls Begin for a
+// fault that it injects itself, rather than through a proxy, such as the restart of a broker.
 func (s *State) Begin() { s.next().Phase = Active }
 
-// Skip records that the run goes on without the next fault, since its operation has not come.
-// It does nothing if no fault is pending.
+// Skip records that the run goes on without the next fault, since the service has not made the
+// statement or call at which that fault was planned. It does nothing if no fault is pending.
 func (s *State) Skip() {
 	if f := s.next(); f != nil {
 		f.Phase = Over
 	}
 }
 
-// HangsForNextMessage reports whether an operation has met its fault, and must hang until the test
-// has sent the next message.
+// HangsForNextMessage reports whether a fault has hit a statement or call that must now hang until
+// the test has sent the next message.
 func (s *State) HangsForNextMessage() bool {
 	return s.has(func(f *Injection) bool { return f.Phase != Pending && f.AwaitsNextMessage })
 }
 
-// NextMessageSent records that the test has sent the message for which an operation hangs.
+// NextMessageSent records that the test has sent its next message, so that a statement or call that
+// a fault holds back until then can go on.
 func (s *State) NextMessageSent() {
 	for i := range s.Injections {
 		s.Injections[i].AwaitsNextMessage = false
@@ -141,7 +147,9 @@ func (s *State) Awaits(w *op.Work) bool {
 	return f != nil && f.awaits(w)
 }
 
-// AwaitsOperation is like [State.Awaits], but is false for a fault between operations.
+// AwaitsOperation reports whether the next pending fault is to be injected at a statement or call
+// for w's message. Unlike [State.Awaits], it is false for a fault that is tied to no call, such as
+// the restart of a broker.
 func (s *State) AwaitsOperation(w *op.Work) bool { return s.Awaits(w) && !s.next().Operation.IsZero() }
 
 // IsPending reports whether any fault is still to come.
@@ -151,8 +159,8 @@ func (s *State) IsPending() bool { return s.next() != nil }
 // pending.
 func (s *State) IsReached() bool { return len(s.Injections) > 0 && !s.IsPending() }
 
-// IsInjected reports whether a fault has been injected, so that an operation has failed or hung, or
-// a process has crashed. The pause of a race does not count.
+// IsInjected reports whether a fault has been injected, so that a statement or call has failed or
+// hung, or a process has crashed. The pause of a race does not count.
 func (s *State) IsInjected() bool { return s.has((*Injection).isInjected) }
 
 // IsDown reports whether an outage is going on.
@@ -165,7 +173,8 @@ func (s *State) IsSwallowed() bool {
 	return f.isAcknowledged && f.Kind.GivesError()
 }
 
-// Failures returns the highest number of times that the last fault has made one operation fail.
+// Failures returns the highest number of times that the last fault has made the same statement or
+// call fail.
 func (s *State) Failures() int { return s.Last().failures.Max() }
 
 // Backoff returns the longest time that the service has waited between two failures of one fault.
@@ -195,8 +204,9 @@ func (s *State) HasStalled() bool {
 	return s.IsReached() && (f.Kind.MayStall || hasNotRetried)
 }
 
-// Missed returns the error message for a run in which the operation of a fault has not come as it
-// did in the fault-free run. The message names the first pending fault, or else the last fault.
+// Missed returns the error message for a run in which the service has not made the statement or
+// call at which a fault was planned, although it did in the fault-free run. The message names the
+// first pending fault, or else the last fault.
 func (s *State) Missed() string {
 	operation := s.Last().Operation
 	if f := s.next(); f != nil {

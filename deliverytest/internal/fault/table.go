@@ -2,7 +2,8 @@ package fault
 
 import "github.com/deliverylint/deliverylint/deliverytest/internal/op"
 
-// Table lists every kind of fault. The scenarios of one operation are in the order of this table.
+// Table lists every kind of fault. The scenarios that inject a fault at the same statement or call
+// are in the order of this table.
 var Table = []*Kind{
 	Crash, NoConfirmation, Failure, Outage, Deadlock, AmbiguousFailure, RateLimit, LostResponse, BrokerRestart, NoQueue,
 	Duplicate, LateDuplicate, Order, Late, Overtaking,
@@ -11,9 +12,10 @@ var Table = []*Kind{
 	Pause, Hold, Delay,
 }
 
-// These faults are tried at each operation for which their [Kind.Fits] reports true.
+// These faults are tried at each operation of the service (a statement, publish or other call) for
+// which their [Kind.Fits] reports true.
 var (
-	// Crash kills the process before an operation reaches its server.
+	// Crash kills the process before a statement or call reaches its server.
 	Crash = &Kind{
 		Name: "crash", Class: AnyFault, Fits: holdsWork, When: "the process crashes before %[1]s",
 		Effect: Effect{Before: op.Cut, Hang: UntilOthersGoOn, Then: Kill, Remark: "the process CRASHES before this"},
@@ -23,12 +25,13 @@ var (
 		Name: "no confirmation", Fits: lacksResponse, When: "%[1]s does not reach %[2]s",
 		Effect: Effect{Before: op.Lose, Remark: "is LOST; the publisher has asked for no confirmation"},
 	}
-	// Failure makes an operation fail once.
+	// Failure makes a statement, publish or other call fail once.
 	Failure = &Kind{
 		Name: "failure", Class: AnyFault, Fits: canFail, When: "%[1]s fails once",
 		Effect: Effect{Before: op.Fail, Remark: "FAILS"},
 	}
-	// Outage makes a server fail from an operation on, for more attempts than a bounded retry makes.
+	// Outage makes all calls to a server fail from a certain call on, for more attempts than a
+	// bounded retry makes.
 	Outage = &Kind{
 		Name: "outage", Class: AnyFault, Fits: canStartOutage, When: "%[2]s refuses each operation from %[1]s on",
 		Effect:   Effect{Before: op.Fail, Then: KeepFailing, Remark: "FAILS"},
@@ -39,8 +42,8 @@ var (
 		Name: "deadlock", Class: AnyFault, Fits: mayLoseTx, When: "%[1]s is the victim of a deadlock",
 		Effect: Effect{Before: op.Deadlock, Remark: "meets a DEADLOCK, which rolls back its transaction"},
 	}
-	// AmbiguousFailure lets an operation take effect, but gives its caller an error. That is like a
-	// crash after the operation, in a process that lives on without its connection.
+	// AmbiguousFailure lets a call such as a COMMIT take effect, but gives its caller an error.
+	// That is like a crash after the call, in a process that lives on without its connection.
 	AmbiguousFailure = &Kind{
 		Name: "late answer", Fits: takesEffect, When: "%[1]s takes effect, but its caller gets an error",
 		Effect:   Effect{After: op.Fail, Remark: "TAKES EFFECT, but its response is lost"},
@@ -62,7 +65,8 @@ var (
 		Name: "broker restart", Fits: isTransient, When: "%[2]s restarts just after %[1]s",
 		Effect: Effect{Before: op.Lose, Remark: "is confirmed, but LOST before the broker has stored it"},
 	}
-	// NoQueue lets no queue take a publish that is meant for the queue of another service.
+	// NoQueue makes the broker route a published message to no queue, as if the service that
+	// consumes it had not bound its queue yet.
 	NoQueue = &Kind{
 		Name: "no queue", Fits: needsForeignQueue, When: "the consumer's queue is not bound yet at %[1]s",
 		Effect: Effect{Before: op.Misroute, Remark: "NO QUEUE takes this"},
@@ -79,7 +83,8 @@ var (
 	Order = &Kind{Name: "order"}
 	// Late delivers a message after a newer message. The stale message should then change nothing.
 	Late = &Kind{Name: "late"}
-	// Overtaking gives a program its next message while an operation for the previous message hangs.
+	// Overtaking gives a program its next message while a statement or call for the previous
+	// message hangs.
 	Overtaking = &Kind{Name: "overtaking", Class: Redelivery}
 )
 
@@ -89,7 +94,7 @@ var (
 	DuplicateRace = &Kind{Name: "duplicate race", Class: Redelivery, RacesHandlers: true}
 	// Race gives two different messages to two replicas.
 	Race = &Kind{Name: "race", RacesHandlers: true, IsAcceptedByName: true}
-	// TwoRelays lets the relays of two replicas read the same rows.
+	// TwoRelays lets the outbox relays of two replicas read the same rows.
 	TwoRelays = &Kind{Name: "two relays"}
 	// ExpiredLock pauses a replica as [Pause] does, and deletes a lock that the replica holds.
 	ExpiredLock = &Kind{Name: "expired lock", Effect: Effect{
@@ -100,19 +105,22 @@ var (
 
 // These faults are events of production: a program starts or stops, or its broker changes.
 var (
-	// Backlog starts a program while several messages wait, and makes its first operation slow.
+	// Backlog starts a program while several messages wait, and makes its first statement or call
+	// slow.
 	Backlog = &Kind{Name: "backlog", Effect: Effect{Hang: ForOnePeriod, Remark: "is SLOW"}}
 	// MalformedMessage puts a message that cannot be decoded in front of a valid message.
 	MalformedMessage = &Kind{Name: "unreadable message", Repeats: []*Kind{Duplicate}, MayStall: true, AddsMessage: true}
-	// Shutdown sends SIGTERM to a program during an operation.
+	// Shutdown sends SIGTERM to a program while one of its statements or calls hangs.
 	Shutdown = &Kind{Name: "shutdown", Effect: Effect{
 		Hang: ForOnePeriod, Then: Terminate, Remark: "HANGS for a while, and the process gets SIGTERM",
 	}}
 	// Restart crashes a program, and starts it again on the data that an earlier message has left.
-	// A program may change data on purpose as it starts. This kind has its own name, so that an
-	// Accept for such a change does not hide the wrong results of other crashes.
+	// A program may change data on purpose as it starts. This kind has its own name, so that a test
+	// which tolerates such a change with Service.Accept does not also hide the wrong results of
+	// other crashes.
 	Restart = &Kind{Name: "restart", Repeats: []*Kind{Crash}}
-	// FirstStart sends a request to a server that is still setting up a new database.
+	// FirstStart sends a request to the program under test while the program is still setting up a
+	// new database.
 	FirstStart = &Kind{Name: "first start", Effect: Effect{Remark: "is SLOW, and the port is open"}, SlowsStart: true}
 	// CutConnection restarts the broker under an idle program.
 	// Whether a publish meets the broken connection is left to chance.
@@ -130,16 +138,16 @@ var (
 // These faults only change the timing within a scenario of another kind, such as a race. Reports
 // never mention them, so they have no name.
 var (
-	// Pause stops a process before an operation, while the other process of a race goes on.
+	// Pause stops a process before a statement or call, while the other process of a race goes on.
 	Pause = &Kind{Effect: Effect{Then: Yield, Remark: "PAUSED before this"}}
 	// Hold stops a write before it commits, while the other process of a race goes on.
 	Hold = &Kind{Effect: Effect{Before: op.Hold}}
-	// Delay holds back an operation until the next message has come.
+	// Delay holds back a statement or call until the next message has come.
 	Delay = &Kind{Effect: Effect{Hang: UntilNextMessage, Remark: "HANGS"}}
 )
 
-// takesEffect reports whether o cannot be rolled back, and has a response. It is false for an
-// HTTP request, whose response is a separate operation.
+// takesEffect reports whether o cannot be rolled back, and has a response. It is false for an HTTP
+// request, whose response gets its own fault, [LostResponse].
 func takesEffect(o op.Operation) bool {
 	switch o.Kind {
 	case op.Commit, op.Wrapped:
@@ -151,7 +159,7 @@ func takesEffect(o op.Operation) bool {
 }
 
 // holdsWork reports whether a process has unfinished work, which a crash could lose, just before it
-// makes the operation o. That is true of every operation but a relay's poll.
+// makes the statement or call o. That is true unless o is an outbox relay's polling query.
 func holdsWork(o op.Operation) bool { return o.Kind != op.Poll }
 
 // lacksResponse reports whether o is a publish without a confirmation, which can only be lost.
@@ -160,7 +168,7 @@ func lacksResponse(o op.Operation) bool { return o.Risk == op.Unconfirmed }
 // canFail reports whether the caller of o can get an error before o has any effect.
 func canFail(o op.Operation) bool { return !lacksResponse(o) && o.Kind != op.HTTPResponse }
 
-// canStartOutage reports whether a scenario lets an outage begin at the operation o. The operation
+// canStartOutage reports whether a scenario lets an outage begin at the statement or call o, which
 // must be able to return an error, and must not be a relay's poll.
 func canStartOutage(o op.Operation) bool { return holdsWork(o) && canFail(o) }
 

@@ -8,7 +8,8 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
-// This file learns the profile of a program by observing its fault-free runs.
+// This file observes the fault-free runs of a program, to learn which queries it makes in the
+// background and how long it takes to finish its work.
 
 // A Learner builds a program's [Profile] during a fault-free run. It tells the statements that the
 // program makes for a message from the background queries that the program makes anyway.
@@ -28,20 +29,22 @@ type Learner struct {
 	// IsIdle is true while the program is known to have no work, so that each statement that it
 	// makes is a background query.
 	IsIdle bool
-	// Late is the first work that the program has done after it seemed to be idle, or nil.
+	// Late is the first write, publish or other sign of work that the program has shown after it
+	// seemed to be idle, or nil.
 	Late *LateWork
 	// LastWork is the time of the program's latest write that changed something, or of its latest
 	// publish after it seemed to be idle.
 	LastWork time.Time
 
-	// Profile is the profile that the Learner fills in. The run's [Watch] shares it.
+	// Profile receives what the Learner finds out, such as which statements are background queries
+	// and how often they come. The run's [Watch] shares it.
 	*Profile
 	// onLate is called once, when the program first does work after it seemed to be idle.
 	onLate func()
 	// began is the time at which learning began, which is about when the program started.
 	began time.Time
-	// lastNewShape is the last time at which the program made a migration, or a statement with a
-	// shape that it had not used before.
+	// lastNewShape is the last time at which the program made a migration, or a statement whose
+	// text, apart from its values, it had not used before.
 	lastNewShape time.Time
 	// isRepeating is true once the program has made a known background query, or has gone on
 	// repeating earlier statements for a while without a new statement and without a write.
@@ -49,8 +52,8 @@ type Learner struct {
 	// startupNames holds the names of the statements that the program has made while starting. A
 	// statement with a new name counts as progress of the start.
 	startupNames map[op.Name]bool
-	// skipped is true for the shape of each background query that the run has not waited for on
-	// some occasion when it declared the program idle.
+	// skipped is true for each background query, keyed by its text without values, that the run has
+	// not waited for on some occasion when it declared the program idle.
 	skipped map[string]bool
 	// idleSince is the time of the program's last activity before the run most recently declared
 	// the program idle.
@@ -60,19 +63,20 @@ type Learner struct {
 	hasLateLoop bool
 }
 
-// A LateWork is an operation that a program has made after the test had declared the program idle.
-// It shows that the test did not wait for long enough.
+// A LateWork is a publish, statement or HTTP request that a program has made after the test had
+// declared the program idle. It shows that the test did not wait for long enough.
 type LateWork struct {
-	// Operation is the publish, statement or HTTP request that the program has made late.
+	// Operation is the publish, statement or HTTP request that the program has made after the test
+	// had declared it idle.
 	op.Operation
-	// Silence is the time from the last activity that the test had waited for until the late
-	// operation.
+	// Silence is the time from the last activity that the test had waited for until the statement
+	// or call that the program has made when it seemed idle.
 	Silence time.Duration
 }
 
-// Learn gives w a [Learner], so that the run adds to the program's profile. The run starts from the
-// part of the profile that [Profile.Lasting] keeps. onLate is called when the program first does
-// work after it seemed to be idle.
+// Learn gives w a [Learner], so that the run records the program's background queries and delays in
+// a [Profile]. The run starts from the earlier findings that [Profile.Lasting] keeps. onLate is
+// called when the program first does work after it seemed to be idle.
 func (w *Watch) Learn(now time.Time, onLate func()) {
 	w.Profile = w.Lasting()
 	w.Learner = &Learner{
@@ -84,9 +88,9 @@ func (w *Watch) Learn(now time.Time, onLate func()) {
 	}
 }
 
-// recordRequest updates the profile for a publish, statement or HTTP request that the process t is
-// sending. It records how often the statement comes, and whether it belongs to the program's start,
-// to the work on a message, or to a background loop.
+// recordRequest takes note of a publish, statement or HTTP request that the process t is sending.
+// It records how often the statement comes, and whether it belongs to the program's start, to the
+// work on a message, or to a background loop.
 func (l *Learner) recordRequest(t *Tracker, o op.Operation, now time.Time) {
 	if o.Kind == op.Publish {
 		if t.isAfterWork() {
@@ -115,10 +119,11 @@ func (l *Learner) recordRequest(t *Tracker, o op.Operation, now time.Time) {
 	u.name = o.Name
 	u.last = now
 	u.count++
-	// Derive the statement's role from what the program is doing at the moment.
+	// Classify the statement as a background query, a part of the start, or work on a message, by
+	// what the program is doing at the moment.
 	switch {
 	case u.role == background:
-		// A known background query keeps its role, even if it comes during the work on a message.
+		// A known background query remains one, even if it comes during the work on a message.
 	case l.IsIdle:
 		u.role = background
 		u.count = 1
@@ -137,9 +142,9 @@ func (l *Learner) recordRequest(t *Tracker, o op.Operation, now time.Time) {
 	l.shapes[o.Shape] = u
 }
 
-// recordResponse updates the profile with the response to a successful statement or HTTP request.
-// It records what the statement returns when there is no work, and whether this response differs
-// from that. A write that changes rows after the process seemed idle is recorded as late work.
+// recordResponse takes note of the response to a successful statement or HTTP request. It records
+// what the statement returns when there is no work, and whether this response differs from that. A
+// write that changes rows after the process seemed idle is recorded as late work.
 func (l *Learner) recordResponse(t *Tracker, o op.Operation, response op.Response, now time.Time) {
 	u := l.shapes[o.Shape]
 	if u.role == inWork && u.detectLateLoop(t, o, response, now) {
@@ -158,8 +163,8 @@ func (l *Learner) recordResponse(t *Tracker, o op.Operation, response op.Respons
 	if u.behavior == constant && (rowCountDiffers || u.showsWork(response)) {
 		u.behavior = changed
 	}
-	// The response that was taken for the idle response had more rows, so it had in fact found
-	// work.
+	// An earlier response was taken for what the statement returns when there is no work. It had
+	// more rows than this response, so it had in fact found work.
 	if response.Rows < u.idleResponse.Rows {
 		u.idleResponse = &response
 	}
@@ -197,8 +202,8 @@ func (u *usage) detectLateLoop(t *Tracker, o op.Operation, response op.Response,
 // the process idle.
 func (t *Tracker) isAfterWork() bool { return t.Work != nil && t.Phase == Idle }
 
-// recordLateWork stores o in l.Late and calls l.onLate, if o is the first operation that the
-// program has made after it seemed to be idle.
+// recordLateWork stores o in l.Late and calls l.onLate, if o is the first statement or call that
+// the program has made after it seemed to be idle.
 func (l *Learner) recordLateWork(o op.Operation, now time.Time) {
 	if l.Late == nil {
 		l.Late = &LateWork{o, now.Sub(l.idleSince)}
@@ -206,9 +211,9 @@ func (l *Learner) recordLateWork(o op.Operation, now time.Time) {
 	}
 }
 
-// recordIdle updates the profile when the run declares the process t idle. It notes which
-// background queries the run has not waited for, and classifies each query whose response has
-// changed as a relay's poll or as a gauge.
+// recordIdle is called when the run declares the process t idle. It notes which background queries
+// the run has not waited for, and classifies each query whose response has changed as an outbox
+// relay's poll or as a query that only observes, such as one for statistics.
 func (l *Learner) recordIdle(t *Tracker) {
 	l.idleSince = t.Last
 	polls := l.polls()
@@ -241,9 +246,10 @@ func (l *Learner) AdoptPolls() bool {
 	return l.isRepeating
 }
 
-// Window returns for how long to watch the program after its late work, in order to find the loop
-// that has done the work. It returns 0 if watching would show nothing new, because the late work
-// was a publish, or the loop is already known. l.Late must not be nil.
+// Window returns for how long to watch the program after it has done work although it seemed idle
+// (late work), in order to find the loop that has done the work. It returns 0 if watching would
+// show nothing new, because the late work was a publish, or the loop is already known. l.Late must
+// not be nil.
 //
 // If the work came from a loop, the loop's period is at most the age of the program, and the loop
 // will go on polling without finding anything. So the statements in the first window of that length
@@ -255,8 +261,9 @@ func (l *Learner) Window(now time.Time) time.Duration {
 	return now.Sub(l.began)*5/4 + ShortPeriod
 }
 
-// hasSkippedLoop reports whether a known loop explains the late work: either a background query
-// that the run did not wait for has found work, or a loop has started late.
+// hasSkippedLoop reports whether a known background loop explains why the program has done work
+// after it seemed idle: either a background query that the run did not wait for has found work, or
+// a loop has started late.
 func (l *Learner) hasSkippedLoop() bool {
 	for shape, isSkipped := range l.skipped {
 		if isSkipped && l.shapes[shape].mayFindWork() {
@@ -266,8 +273,9 @@ func (l *Learner) hasSkippedLoop() bool {
 	return l.hasLateLoop
 }
 
-// Conclude returns a new profile that explains the program's late work. window is the result of
-// [Learner.Window], and since is the time at which the last such window began.
+// Conclude returns a new [Profile], with which runs also wait for the work that the program has
+// done after it seemed idle. window is the result of [Learner.Window], and since is the time at
+// which the last such window began.
 //
 // Each statement that the program made in that window becomes a poll for which runs must wait. If
 // no loop explains the late work, the program is taken to work from a timer or queue in memory, and

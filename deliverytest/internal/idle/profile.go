@@ -11,8 +11,8 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
-// This file defines the learned profile of a program, and derives from it the polls that a run
-// waits for.
+// This file defines what the fault-free runs learn about a program's statements, and derives from
+// that the polling queries that a run waits for before it declares the program idle.
 
 // A role says when a program makes a statement: as it starts, for a message, or in the background.
 type role int
@@ -22,10 +22,10 @@ const (
 	// classified.
 	unseen role = iota
 	// atStart is the role of a statement that the program makes as it starts, such as a migration.
-	// The statement does not count as an operation, and gets no faults.
+	// No faults are injected at such a statement.
 	atStart
-	// inWork is the role of a statement that the program makes for a message. The statement counts
-	// as an operation, at which faults can be injected.
+	// inWork is the role of a statement that the program makes for a message. Faults can be
+	// injected at such a statement.
 	inWork
 	// background is the role of a statement that the program makes even without a message, such as
 	// a health check or the poll of an outbox relay. It does not count as work on a message.
@@ -79,7 +79,8 @@ const (
 	// does.
 	constant behavior = iota
 	// changed means that the response to the background query has changed, and that the program has
-	// not become idle since. The query will then turn out to be a relay's poll or a gauge.
+	// not become idle since. The query will then turn out to be an outbox relay's poll, or to only
+	// observe, as a query for statistics does.
 	changed
 	// relay means that the response to the background query changed after a message, and had
 	// changed back when the program became idle. So the query finds work that the program then
@@ -115,8 +116,8 @@ func (u usage) showsWork(response op.Response) bool {
 }
 
 // whenIdle returns u updated for the moment at which the program becomes idle. A query whose
-// response had changed becomes a gauge if its latest response still shows the change, and a relay's
-// poll otherwise.
+// response had changed is classified as a gauge, which only observes, if its latest response still
+// shows the change, and as an outbox relay's poll otherwise.
 func (u usage) whenIdle() usage {
 	if u.behavior == changed {
 		if u.showsWork(*u.latestResponse) {
@@ -170,7 +171,8 @@ func (p *Profile) Lasting() *Profile {
 	return lasting
 }
 
-// has reports whether the predicate is holds for any statement in the profile.
+// has reports whether the given function returns true for any statement that the fault-free runs
+// have seen.
 func (p *Profile) has(is func(usage) bool) bool {
 	for _, u := range p.shapes {
 		if is(u) {
@@ -180,8 +182,8 @@ func (p *Profile) has(is func(usage) bool) bool {
 	return false
 }
 
-// IsRelay reports whether the statement with the given shape is a poll with which the program's
-// outbox relay has found work.
+// IsRelay reports whether the statement whose text without values is shape is a poll with which the
+// program's outbox relay has found work.
 func (p *Profile) IsRelay(shape string) bool { return p.shapes[shape].isRelay() }
 
 // ReadsOutbox reports whether a background loop of the program queries a table that is named like
@@ -205,8 +207,8 @@ func (p *Profile) IsPolled(table string) bool {
 	return p.has(func(u usage) bool { return u.isRelay() && u.name.Target == table })
 }
 
-// BackgroundQueries returns the statements that the program makes while it is idle, as operations
-// of the kind [op.Poll], in no particular order.
+// BackgroundQueries returns the statements that the program makes while it is idle, each with the
+// kind [op.Poll], in no particular order.
 func (p *Profile) BackgroundQueries() (queries []op.Operation) {
 	for shape, u := range p.shapes {
 		if u.role == background {
@@ -216,8 +218,8 @@ func (p *Profile) BackgroundQueries() (queries []op.Operation) {
 	return queries
 }
 
-// polls returns the sorted shapes of the background queries that must run again after the program's
-// last operation before the program counts as idle.
+// polls returns the sorted texts, without values, of the background queries that must run again
+// after the program's last activity before the program counts as idle.
 func (p *Profile) polls() (shapes []string) {
 	hasRelay := p.has(usage.isRelay)
 	for shape, u := range p.shapes {

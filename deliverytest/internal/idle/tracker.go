@@ -12,8 +12,8 @@ import (
 type Phase int
 
 const (
-	// Starting means that the process is not ready yet. Its statements do not count as operations,
-	// unless they are known to be work on a message.
+	// Starting means that the process is not ready yet. Its statements get no faults, unless they
+	// are known to be work on a message.
 	Starting Phase = iota
 	// Idle means that the process is ready, and is not known to be working on a message.
 	Idle
@@ -34,13 +34,15 @@ const (
 type Tracker struct {
 	// Phase says whether the process is starting, idle, working or has ended.
 	Phase Phase
-	// Work records the operations for the message that the process is handling, or has handled
-	// last. It is nil before the first message.
+	// Work records the statements, publishes and other calls for the message that the process is
+	// handling, or has handled last. It is nil before the first message.
 	Work *op.Work
-	// IsStandby is true for the second replica in a race of an end-to-end test.
+	// IsStandby is true for a second instance of the program, which the test starts beside the
+	// first so that the two can race.
 	IsStandby bool
-	// Events counts the activities of the process, such as finished operations. If the count is
-	// unchanged between two moments, the process has done no work in between.
+	// Events counts the activities of the process, such as finished statements and publishes for a
+	// message. If the count is unchanged between two moments, the process has done no work in
+	// between.
 	Events int
 	// Last is the time of the latest activity that Events counts.
 	Last time.Time
@@ -48,18 +50,19 @@ type Tracker struct {
 	// had acknowledged all of its messages.
 	Acknowledged int
 
-	// watch is the state that all processes of the run share, including the learned profile.
+	// watch is the state that all processes of the run share, including what is known about the
+	// program's background queries.
 	watch *Watch
-	// busy counts the operations that the process has sent, and whose responses have not arrived
-	// yet.
+	// busy counts the statements and calls that the process has sent as work on a message, and
+	// whose responses have not arrived yet.
 	busy int
 	// transactions holds the open transaction of each of the process's database sessions.
 	transactions map[op.Session]transaction
 	// rounds counts the recent executions of each statement that is not work on a message, such as
-	// a poll. The key is the statement's shape.
+	// a poll. The key is the statement's text without its values.
 	rounds map[string]round
 	// unknown holds the latest execution of each statement that the fault-free runs have not seen.
-	// The key is the statement's shape.
+	// The key is the statement's text without its values.
 	unknown map[string]repetition
 	// lastExpiry is the last time at which [Tracker.Hurry] asked the broker to take back the
 	// process's unacknowledged messages. [Tracker.MissesResponse] sets it to a future time, to
@@ -69,8 +72,9 @@ type Tracker struct {
 
 // A transaction describes a database transaction that a program has begun and not yet ended.
 type transaction struct {
-	// lastOperation is the name of the latest operation in the transaction, or "" if there is none
-	// yet. The COMMIT is named after it.
+	// lastOperation is the name of the transaction's latest statement for a message, such as
+	// "UPDATE orders", or "" if there is none yet. The name of the COMMIT includes it, to tell
+	// several COMMITs apart.
 	lastOperation string
 	// hasClaim is true if a relay's poll has found work within the transaction.
 	hasClaim bool
@@ -78,8 +82,8 @@ type transaction struct {
 
 // A round counts the executions of one background query since the latest activity of its process.
 type round struct {
-	// event is the value of [Tracker.Events] for which the counts hold. They start again from 0
-	// when that value changes.
+	// event is the value of [Tracker.Events], the process's activity counter, for which count and
+	// empty hold. Both start again from 0 when that value changes.
 	event int
 	// count is how often the process has sent the query since its latest activity.
 	count int
@@ -87,9 +91,9 @@ type round struct {
 	empty int
 }
 
-// A repetition records the latest execution of a statement that the learned profile lacks. The
-// statement may belong to a background loop that is too slow for the fault-free runs to have seen
-// it.
+// A repetition records the latest execution of a statement that the fault-free runs have not seen.
+// The statement may belong to a background loop that is too slow to have shown itself in those
+// runs.
 type repetition struct {
 	// response is the latest response to the statement.
 	response op.Response
@@ -125,8 +129,8 @@ func (t *Tracker) Advances(now time.Time) {
 	t.watch.Progress = now
 }
 
-// Acknowledges records that the process sends an acknowledgement to a broker. A run that is
-// learning uses this to measure [Profile.AckDelay].
+// Acknowledges records that the process sends an acknowledgement to a broker. A fault-free run uses
+// this to measure how long the program takes to acknowledge; see [Profile.AckDelay].
 func (t *Tracker) Acknowledges(now time.Time) {
 	if w := t.watch; w.Learner != nil && t.Work != nil {
 		w.AckDelay = max(w.AckDelay, now.Sub(t.Last))
@@ -147,13 +151,13 @@ type Request struct {
 	// IsOfStart is true if the request is neither work on a message nor a background query. That is
 	// mostly a statement of the program's start, but also a BEGIN.
 	IsOfStart bool
-	// event is the value of [Tracker.Events] when the request was sent. It shows whether the
-	// process has done anything else before the response arrived.
+	// event is the value of [Tracker.Events], the process's activity counter, when the request was
+	// sent. It shows whether the process has done anything else before the response arrived.
 	event int
 }
 
-// PollName returns the name that a background query has when it counts as an operation, such as
-// "poll SELECT outbox".
+// PollName returns the name that a background query has in the names of scenarios, such as "poll
+// SELECT outbox".
 func (req Request) PollName() op.Name {
 	name := req.Name
 	name.IsPoll = true
@@ -176,16 +180,16 @@ func (t *Tracker) Sends(o op.Operation, now time.Time) Request {
 	case o.Kind == op.Publish:
 		req.IsWork = true
 	case o.IsTxControl():
-		// COMMIT and ROLLBACK are work only if their transaction contains an operation, after which
-		// they are named.
+		// COMMIT and ROLLBACK count as work on a message only if a statement in their transaction
+		// does. Their name includes the latest such statement.
 		last := t.transactions[o.Session].lastOperation
 		req.Name.After = last
 		req.IsWork = last != ""
 	case t.Work == nil, role == background, role == atStart:
 		req.IsBackground = role == background
 	case role == unseen && t.watch.Learner != nil && t.Phase == Idle && o.IsStatement():
-		// A new statement between two messages is not counted as an operation. If it does work, the
-		// learner records it as late work.
+		// A new statement between two messages belongs to neither message. If it changes rows, the
+		// Learner records that the run has declared the program idle too soon.
 	case t.unknown[o.Shape].isIdleLoop:
 		// A slow loop that finds nothing must not keep the process from becoming idle.
 		req.IsBackground = true
@@ -193,8 +197,9 @@ func (t *Tracker) Sends(o op.Operation, now time.Time) Request {
 		// Hurry detects such retries by their count.
 		t.Work.Counts[o.Name]++
 	default:
-		// After a restart, the message can be redelivered before Start has returned. A statement
-		// that is known to be work therefore counts even while the process is starting.
+		// After a restart, the message can be redelivered before the test's Start function has
+		// returned. A statement that is known to be work on a message therefore counts even while
+		// the process is starting.
 		req.IsWork = t.Phase != Starting || role == inWork
 	}
 	req.IsOfStart = !req.IsWork && !req.IsBackground
@@ -208,8 +213,8 @@ func (t *Tracker) Sends(o op.Operation, now time.Time) Request {
 	return req
 }
 
-// roundOf returns how often the statement with the given shape has run since the latest activity of
-// the process.
+// roundOf returns how often a statement has run since the latest activity of the process. shape is
+// the statement's text without its values.
 func (t *Tracker) roundOf(shape string) round {
 	if r := t.rounds[shape]; r.event == t.Events {
 		return r
@@ -218,8 +223,8 @@ func (t *Tracker) roundOf(shape string) round {
 }
 
 // Receives records the response to a request that [Tracker.Sends] has returned. It reports whether
-// the request is a relay's poll that has found work. The first such poll is added to t.Work as an
-// operation.
+// the request is a relay's poll that has found work. The first such poll is added to t.Work, the
+// record of the calls for the current message.
 func (t *Tracker) Receives(req Request, response op.Response, now time.Time) (hasFoundWork bool) {
 	isDataStatement := req.IsStatement() && !req.IsTxControl()
 	if l := t.watch.Learner; l != nil && (isDataStatement || req.IsHTTP()) && !response.HasFailed {
@@ -259,9 +264,9 @@ func (t *Tracker) Receives(req Request, response op.Response, now time.Time) (ha
 	return hasFoundWork
 }
 
-// followUnknown records the response to a statement that the learned profile lacks, in order to
-// recognize a slow background loop: a statement that repeats after more than [ShortPeriod], with
-// the same response and no effect.
+// followUnknown records the response to a statement that the fault-free runs have not seen, in
+// order to recognize a slow background loop: a statement that repeats after more than
+// [ShortPeriod], with the same response and no effect.
 func (t *Tracker) followUnknown(req Request, response op.Response, now time.Time) {
 	last := t.unknown[req.Shape]
 	hasNoEffect := !response.HasFailed && (response.Rows == 0 || req.Kind != op.Write && !req.Autocommits)
@@ -282,7 +287,8 @@ func (t *Tracker) MissesResponse(delay time.Duration, now time.Time) {
 	t.lastExpiry = now.Add(delay)
 }
 
-// IsBusy reports whether the process has sent an operation whose response has not arrived yet.
+// IsBusy reports whether the process has sent a statement or call, as work on a message, whose
+// response has not arrived yet.
 func (t *Tracker) IsBusy() bool { return t.busy > 0 }
 
 // HasClaim reports whether the process's outbox relay has an open transaction in which its poll has
@@ -324,8 +330,8 @@ func (t *Tracker) AwaitedPoll(isBlocked bool, now time.Time) string {
 			return "repeat its poll " + w.shapes[shape].name.String()
 		}
 	}
-	// While learning, a background query that has come only once gets the time to come again, since
-	// it is not known yet whether the query is a poll.
+	// In a run that is still finding the program's loops, a background query that has come only
+	// once gets the time to come again, since it is not known yet whether the query is a poll.
 	for _, u := range w.shapes {
 		if w.Learner != nil && u.role == background && u.count == 1 && now.Sub(u.last) < 2*ShortPeriod {
 			return "repeat " + u.name.String()
@@ -334,9 +340,9 @@ func (t *Tracker) AwaitedPoll(isBlocked bool, now time.Time) string {
 	return ""
 }
 
-// hasShownNoWork reports whether the poll with the given shape has shown that there is nothing to
-// do: since the process's last operation, the poll has found nothing, or has come twice without
-// leading to an operation.
+// hasShownNoWork reports whether a polling query has shown that there is nothing to do: since the
+// process's last operation (a statement or call for a message), the poll has found nothing, or has
+// come twice without leading to another operation. shape is the query's text without its values.
 //
 // A poll may have read its clock or taken its snapshot before that last operation, and so miss a
 // new row. Usually the unsent row then shows as a difference from the expected final state, and the
@@ -357,8 +363,8 @@ func (t *Tracker) hasShownNoWork(shape string) bool {
 func (t *Tracker) Quiet() time.Duration {
 	switch w := t.watch; {
 	case w.Faults.AwaitsOperation(t.Work) && !w.HoldsRelay:
-		// The operation of the fault has not come yet, and a run that ends before its fault shows
-		// nothing.
+		// The statement or call at which the fault is planned has not come yet, and a run that ends
+		// before its fault shows nothing.
 		return w.Patience()
 	case w.IsUnacknowledged && w.Mode != Replay:
 		// No acknowledgement follows the work, so silence is the only sign that the work is done.
@@ -370,20 +376,20 @@ func (t *Tracker) Quiet() time.Duration {
 		// It is not known yet whether the program goes on working after its acknowledgement.
 		return Reaction
 	case w.Faults.IsPending():
-		// A later message has a fault. The program might skip that fault's operation if its
-		// messages came faster than in the fault-free run.
+		// A later message has a fault. The program might skip the statement or call at which that
+		// fault is planned if its messages came faster than in the fault-free run.
 		return Reaction
 	case w.IsUnacknowledged:
-		// A short silence is enough in a replay, since the run also waits for the state that the
-		// fault-free run had at this point.
+		// A short silence is enough while a scenario only repeats the fault-free run, since the run
+		// also waits for the state that the fault-free run had at this point.
 		return Reaction
 	}
 	return 0
 }
 
 // BecomesIdle reports whether the process is idle: [Tracker.Events] still equals event, no
-// operation is in progress, and the process has been silent for the duration quiet. If so, a run
-// that is learning also updates the profile.
+// statement or call for a message is in progress, and the process has been silent for the duration
+// quiet. If so, a run with a [Learner] also classifies the program's background queries.
 func (t *Tracker) BecomesIdle(event int, quiet time.Duration, now time.Time) bool {
 	if t.Events != event || t.IsBusy() || now.Sub(t.Last) < quiet {
 		return false
@@ -403,8 +409,8 @@ func (t *Tracker) Hurry(now time.Time) (expire, shift bool) {
 		// silence is how long the process must have been inactive before its messages are expired,
 		// and also the least time between two expiries.
 		silence = time.Second
-		// repeats is how often an operation must have come, beyond the injected failures, for the
-		// process to count as stuck in a retry loop.
+		// repeats is how often the same statement or call must have come, beyond the injected
+		// failures, for the process to count as stuck in a retry loop.
 		repeats = 4
 	)
 	w := t.watch
@@ -413,8 +419,8 @@ func (t *Tracker) Hurry(now time.Time) (expire, shift bool) {
 		expire = true
 		t.lastExpiry = now
 	}
-	// A process that keeps repeating an operation may be waiting for the lease or the lock of an
-	// earlier delivery to end.
+	// A process that keeps repeating a statement or call may be waiting for the lease or the lock
+	// of an earlier delivery to end.
 	if f.IsInjected() && w.shifted != t.Work &&
 		t.Work.Counts.Max() >= f.Failures()+repeats && now.Sub(w.Progress) > 2*silence {
 		shift = true

@@ -34,7 +34,7 @@ import (
 
 const (
 	// Reaction is the time that the test allows a program for something that the program does
-	// immediately, such as making its next operation.
+	// immediately, such as making its next statement or publish.
 	Reaction = 300 * time.Millisecond
 	// Settling is the time for which a program may go on initializing after it seems to be ready.
 	Settling = 250 * time.Millisecond
@@ -48,7 +48,8 @@ const (
 type Mode int
 
 const (
-	// WithFault is the mode of a scenario while it delivers the messages that it tests.
+	// WithFault is the mode of a scenario while it injects its fault or delivers its duplicate, as
+	// opposed to while it only repeats the fault-free run.
 	WithFault Mode = iota
 	// Replay is the mode of a scenario while it delivers messages just as the fault-free run did,
 	// for example to build up the state before its fault.
@@ -64,8 +65,8 @@ type Watch struct {
 	// Profile is what the fault-free runs have learned about the program's background queries and
 	// delays.
 	*Profile
-	// Learner is set in a run that adds to the learned profile. It is nil in a run that only reads
-	// the profile.
+	// Learner is set in a fault-free run that finds out the program's background queries and
+	// delays. It is nil in a run that only uses those findings.
 	Learner *Learner
 	// Faults says which of the run's faults have been injected so far.
 	Faults *fault.State
@@ -75,8 +76,8 @@ type Watch struct {
 	// Timeout is the test's limit on waiting for the service. Most other waiting times are
 	// fractions of it.
 	Timeout time.Duration
-	// Progress is the last time at which the run has advanced. Operations that the program merely
-	// repeats do not count.
+	// Progress is the last time at which the run has advanced. Statements and calls that the
+	// program merely repeats do not count.
 	Progress time.Time
 	// IsUnacknowledged is true if the service does work that no acknowledgement or response waits
 	// for, so that only silence shows when the work is done.
@@ -91,8 +92,9 @@ type Watch struct {
 	// rows pile up.
 	HoldsRelay bool
 
-	// shifted is the latest work for which [Tracker.Hurry] has asked to shift the stored
-	// timestamps. It keeps Hurry from asking twice for the same work.
+	// shifted identifies the latest delivery of a message during which [Tracker.Hurry] has asked to
+	// shift the stored timestamps into the past, so that leases end. It keeps Hurry from asking
+	// twice for the same delivery.
 	shifted *op.Work
 }
 
@@ -112,9 +114,10 @@ func (w *Watch) Patience() time.Duration {
 	return w.Timeout/4 + w.Slack()
 }
 
-// HangTime returns for how long a fault holds back the operation o, usually before a crash. The
-// delay gives code that wrongly does not wait for o the time to act: an early acknowledgement, a
-// periodic commit of offsets, or a relay that marks a row as sent before its publish has finished.
+// HangTime returns for how long a fault holds back the statement or call o, usually before a crash.
+// The delay gives code that wrongly does not wait for o the time to act: an early acknowledgement,
+// a periodic commit of offsets, or a relay that marks a row as sent before its publish has
+// finished.
 func (w *Watch) HangTime(hang fault.Hang, o op.Operation) time.Duration {
 	switch {
 	case hang == fault.UntilNextMessage:

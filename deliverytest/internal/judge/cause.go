@@ -24,7 +24,8 @@ import (
 // A symptom is one wrong result, together with all failed scenarios that show it under related
 // kinds of fault.
 type symptom struct {
-	// wrongResult is the wrong result as the first of the symptom's failed scenarios shows it.
+	// wrongResult is the wrong result as the first of the symptom's failed scenarios shows it, such
+	// as a missing row in the table orders.
 	wrongResult
 	// faultGroup names the related kinds of fault under which the wrong result appears, such as
 	// "redelivery". See [Judge.faultGroupOf].
@@ -35,7 +36,8 @@ type symptom struct {
 	kinds []*fault.Kind
 }
 
-// A cause is a group of symptoms that one bug is taken to explain. Each cause gets one report.
+// A cause is a group of symptoms (wrong results of failed scenarios) that one bug is taken to
+// explain. Each cause gets one report.
 type cause []*symptom
 
 // kindOf returns the kind of fault under which the named wrong result of f is reported. That is the
@@ -86,8 +88,8 @@ func isAnyFault(k *fault.Kind) bool { return k.IsIn(fault.AnyFault) }
 
 func isPlainDuplicate(k *fault.Kind) bool { return k.IsPlainDuplicate }
 
-// traits holds the properties of a symptom that tell different bugs apart. Symptoms whose traits
-// differ are never grouped into one cause.
+// traits holds the properties of a symptom (a wrong result of some failed scenarios) that tell
+// different bugs apart. Symptoms whose traits differ are never grouped into one cause.
 type traits struct {
 	// isDuplicate is true if the wrong result is a message or call that the service has sent more
 	// than once.
@@ -95,8 +97,8 @@ type traits struct {
 	// isLastUse is true if the wrong result is a timestamp that seems to record only when a row was
 	// last used.
 	isLastUse bool
-	// isInconclusive is true if the symptom, such as a timeout, leaves open whether the service has
-	// a bug.
+	// isInconclusive is true if the scenario's failure, such as a timeout, leaves open whether the
+	// service has a bug.
 	isInconclusive bool
 	// isShownByPlainDuplicate is true if merely delivering a message twice causes the wrong result.
 	isShownByPlainDuplicate bool
@@ -111,9 +113,10 @@ func (s *symptom) traits() traits {
 	}
 }
 
-// faultNames returns the list of faults for the Accept that is suggested for s, such as "crash" or
-// "redelivery, race". The class name "fault" replaces two or more kinds of that class. The class
-// name "redelivery" is used if both a plain duplicate and a kind of the class "fault" show s.
+// faultNames returns the list of faults for the call of Service.Accept that a report suggests for
+// tolerating s, such as "crash" or "redelivery, race". The class name "fault" replaces two or more
+// kinds of that class. The class name "redelivery" is used if both a plain duplicate and a kind of
+// the class "fault" show s.
 func (s *symptom) faultNames() string {
 	faults := 0
 	for _, kind := range s.kinds {
@@ -140,15 +143,16 @@ func (s *symptom) faultNames() string {
 	return strings.Join(names, ", ")
 }
 
-// shareCause reports whether one bug is taken to explain both symptoms. Their traits must be equal.
-// In addition, either one scenario shows both symptoms, or both appear under the same group of
-// faults and both come from ignored errors or both from a request that is not atomic.
+// shareCause reports whether one bug is taken to explain both symptoms, that is, both wrong
+// results. Their [traits], such as being a duplicate, must be equal. In addition, either one
+// scenario shows both symptoms, or both appear under the same group of faults and both come from
+// ignored errors or both from a request that is not atomic.
 func (j *Judge) shareCause(a, b *symptom) bool {
 	isSwallowed := func(s *symptom) bool {
 		return !slices.ContainsFunc(s.failures, func(f *failure) bool { return !f.IsSwallowed })
 	}
 	// A request that has only some of its effects shows as an extra row or as a missing row,
-	// depending on the operation at which the fault was injected.
+	// depending on the statement or call at which the fault was injected.
 	isPartialRequest := func(s *symptom) bool {
 		return slices.ContainsFunc(s.failures, func(f *failure) bool {
 			return len(f.Want) > 1 && j.Method == plan.Requests
@@ -162,7 +166,8 @@ func (j *Judge) shareCause(a, b *symptom) bool {
 // Causes groups the scenarios that have failed so far by the bug that explains them, and returns
 // the text of one report for each group.
 func (j *Judge) Causes() (reports []string) {
-	// Collect the symptoms, in the order of their first appearance.
+	// Group equal wrong results under related faults into symptoms, in the order of their first
+	// appearance.
 	var symptoms []*symptom
 	for _, f := range j.failed {
 		for _, w := range f.wrongResults {
@@ -178,8 +183,8 @@ func (j *Judge) Causes() (reports []string) {
 			symptoms[i].kinds = addNew(symptoms[i].kinds, j.kindOf(f, w.name))
 		}
 	}
-	// Start a cause with the first remaining symptom, and keep adding each symptom that shares a
-	// cause with any symptom already added.
+	// Group the wrong results (symptoms) by bug: start with the first remaining symptom, and keep
+	// adding each symptom that seems to come from the same bug as a symptom already added.
 	for len(symptoms) > 0 {
 		c := cause{symptoms[0]}
 		rest := symptoms[1:]
@@ -198,10 +203,10 @@ func (j *Judge) Causes() (reports []string) {
 	return reports
 }
 
-// report returns the text that describes the cause c to the user: the wrong results, a trace, the
-// command that repeats the scenario, and advice. The trace is from the first scenario that shows
-// the most wrong results of c. A scenario that only repeats the wrong results of other kinds of
-// fault never replaces an earlier choice.
+// report returns the text that describes the suspected bug c to the user: the wrong results, a
+// trace, the command that repeats the scenario, and advice. The trace is from the first scenario
+// that shows the most wrong results of c. A scenario that only repeats the wrong results of other
+// kinds of fault never replaces an earlier choice.
 func (j *Judge) report(c cause) string {
 	var shown *failure
 	var wrongResults []wrongResult
@@ -237,9 +242,9 @@ func (j *Judge) report(c cause) string {
 	return strings.Join(append(lines, c.advice()...), "\n")
 }
 
-// advice returns the lines of a report that tell the user how to tolerate the cause c if the
-// behavior is intended, with a call of Accept or an entry in Ignore. It returns nil if c consists
-// only of timeouts.
+// advice returns the lines of a report that tell the user how to tolerate the wrong results in c if
+// they are intended, with a call of Service.Accept or a pattern in Service.Ignore. It returns nil
+// if c consists only of timeouts.
 func (c cause) advice() (lines []string) {
 	var clauses, ignorable []string
 	wrongResults := map[string][]string{}
@@ -271,7 +276,8 @@ func (c cause) advice() (lines []string) {
 	case c[0].isLastUse:
 		return []string{"If that only records a time of last use, add to Ignore: " + strings.Join(ignorable, ", ")}
 	case c[0].name == earlyAck:
-		// An early acknowledgement is accepted by its name alone, for every kind of fault.
+		// The suggested call of Accept names no fault, since "early acknowledgement" alone
+		// tolerates that result under every kind of fault.
 		what = earlyAck
 	}
 	lines = []string{fmt.Sprintf("If this is intended: .Accept(%q, %q)", what, Placeholder)}

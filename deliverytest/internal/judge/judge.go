@@ -1,6 +1,6 @@
 // Package judge decides whether the outcome of a scenario passes or fails, taking the test's calls
-// of Accept into account. It groups the failures of a test by their causes, and writes their
-// reports.
+// of Service.Accept, which tolerate known failures, into account. It groups the failures of a test
+// by their causes, and writes their reports.
 //
 // In this package, "program" means the service of an end-to-end test, which runs as a separate
 // process.
@@ -15,7 +15,7 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/plan"
 )
 
-// This file gives the verdict on each scenario, and keeps what the reports at the end of a test
+// This file decides whether each scenario passes, and keeps what the reports at the end of a test
 // need.
 
 // An Acceptance is one call of Accept, with which a test tolerates a known failure.
@@ -29,8 +29,8 @@ type Acceptance struct {
 	At string
 }
 
-// Placeholder stands for the reason in a call of Accept that a report suggests. The user must
-// replace it with a real reason.
+// Placeholder stands for the reason in the call of Service.Accept that a report suggests for
+// tolerating a failure. The user must replace it with a real reason.
 const Placeholder = "REASON"
 
 // A Judge decides which scenarios of one test pass, and remembers the failed scenarios for the
@@ -43,44 +43,48 @@ type Judge struct {
 	// AcksEarly is true if the program acknowledges a message before it has finished the work, or
 	// not at all.
 	AcksEarly bool
-	// Locate returns the position in the service's source, such as "orders.go:42", of the operation
-	// with the given text, or "" if the position is unknown. Locate may be nil.
+	// Locate returns the position in the service's source, such as "orders.go:42", of the statement
+	// or publish with the given text, or "" if the position is unknown. Locate may be nil.
 	Locate func(text string) string
 
-	// used holds the [Acceptance.What] of each acceptance that has covered a failure of some
-	// scenario.
+	// used holds the first argument of each call of Service.Accept that has tolerated a failure of
+	// some scenario, so that unneeded calls can be reported.
 	used []string
-	// tolerated describes the differences that [Tolerance] has let pass without an Accept, each
-	// with its reason.
+	// tolerated describes the differences in final states that [Tolerance] has found harmless by
+	// itself, such as a relay's duplicate with the same ID, each with its reason.
 	tolerated []string
 	// withoutFault holds the names of the scenarios that ran without their fault, because the
-	// service never made the operation at which the fault was to be injected.
+	// service never made the statement or call at which the fault was to be injected.
 	withoutFault []string
 	// failed holds the scenarios that have failed so far, in the order in which they were judged.
 	failed []*failure
-	// hidden holds the wrong results of the scenarios that an Accept has covered as a whole.
+	// hidden holds the wrong results of the scenarios that a call of Service.Accept tolerates
+	// whatever their result is, as Accept("crash at COMMIT", reason) does.
 	hidden []hiddenResult
 }
 
-// A hiddenResult is a wrong result of a scenario that an Accept covers as a whole, as
-// "crash at COMMIT" does. The same Accept then also covers this wrong result in a later scenario
-// that can repeat the wrong results of this kind of fault.
+// A hiddenResult is a wrong result of a scenario that the test tolerates as a whole, as with
+// Accept("crash at COMMIT", reason). That call then also tolerates this wrong result in a later
+// scenario that can expose the same bugs, as a restart can expose those of a crash.
 type hiddenResult struct {
-	// what is the argument of the Accept that has covered the scenario.
+	// what is the first argument of the call of Service.Accept that tolerates the scenario, such as
+	// "crash at COMMIT".
 	what string
-	// kind is the kind of fault of the covered scenario.
+	// kind is the kind of fault, such as a crash, of the scenario whose failure the test tolerates.
 	kind *fault.Kind
 	// wrongResult is the name of the wrong result, such as "missing orders".
 	wrongResult string
 }
 
-// A failure is a scenario that has ended with wrong results which no Accept covers.
+// A failure is a scenario that has ended with wrong results which the test does not tolerate with
+// Service.Accept.
 type failure struct {
-	// Scenario is the plan of the run that has failed.
+	// Scenario says which messages the failed run has delivered, and which faults it has injected.
 	*plan.Scenario
 	// Outcome holds the differences or the error, and the trace, of the run that has failed.
 	*Outcome
-	// wrongResults lists the scenario's wrong results that no Accept covers.
+	// wrongResults lists the scenario's wrong results, such as a missing row, that the test does
+	// not tolerate with Service.Accept.
 	wrongResults []wrongResult
 	// pattern is the value for go test's -run flag that repeats only this scenario.
 	pattern string
@@ -88,7 +92,8 @@ type failure struct {
 
 // A Verdict says whether a scenario passes, and holds the text that the scenario's subtest prints.
 type Verdict struct {
-	// Accepted has a line to log for each Accept that has covered a wrong result of the scenario.
+	// Accepted has a line to log for each call of Service.Accept that has tolerated a wrong result
+	// of the scenario.
 	Accepted []string
 	// Failure briefly describes what went wrong, and is empty if the scenario passes. The full
 	// report with the trace comes from [Judge.Causes].
@@ -98,10 +103,10 @@ type Verdict struct {
 	IsMisuse bool
 }
 
-// Decide returns the verdict on the scenario s, which has ended with the outcome o. The scenario
-// passes if it has no wrong results, if an Accept covers each wrong result, or if an Accept covers
-// the whole scenario. Otherwise Decide remembers the failure for [Judge.Causes]. pattern is the
-// value for go test's -run flag that repeats the scenario.
+// Decide says whether the scenario s passes, given the differences or the error in o. The scenario
+// passes if it has no wrong results, or if the test's calls of Service.Accept tolerate each wrong
+// result or the whole scenario. Otherwise Decide remembers the failure for [Judge.Causes]. pattern
+// is the value for go test's -run flag that repeats the scenario.
 func (j *Judge) Decide(s *plan.Scenario, o *Outcome, pattern string) (v Verdict) {
 	if o.Err != nil && o.problem() == Misuse {
 		text := fmt.Sprintf("cannot tell what happens if %s: %v.\nWhat happened:\n%s",
@@ -112,8 +117,8 @@ func (j *Judge) Decide(s *plan.Scenario, o *Outcome, pattern string) (v Verdict)
 	if o.LacksOperation {
 		j.withoutFault = append(j.withoutFault, s.Name())
 	}
-	// use returns the first acceptance whose text satisfies covers, and records that the acceptance
-	// was needed.
+	// use returns the test's first call of Service.Accept whose first argument satisfies covers,
+	// and records that the call was needed.
 	use := func(covers func(what string) bool) (Acceptance, bool) {
 		i := slices.IndexFunc(j.Accepted, func(a Acceptance) bool { return covers(a.What) })
 		if i < 0 {
@@ -163,8 +168,8 @@ func describe(s *plan.Scenario, wrongResults []wrongResult, limit int) string {
 	return text
 }
 
-// Notes returns lines for the test's log. They list the differences that were tolerated without an
-// Accept, and the scenarios that ran without their fault.
+// Notes returns lines for the test's log. They list the differences that the library has found
+// harmless by itself, and the scenarios that ran without their fault.
 func (j *Judge) Notes() (notes []string) {
 	if len(j.tolerated) > 0 {
 		notes = append(notes, "tolerated "+strings.Join(j.tolerated, "; "))
@@ -176,8 +181,8 @@ func (j *Judge) Notes() (notes []string) {
 	return notes
 }
 
-// Unneeded returns an error for each call of Accept that has not covered a failure of any scenario,
-// and that the user should therefore remove.
+// Unneeded returns an error for each call of Service.Accept that has not tolerated a failure of any
+// scenario, and that the user should therefore remove.
 func (j *Judge) Unneeded() (errs []error) {
 	for _, a := range j.Accepted {
 		if !slices.Contains(j.used, a.What) {

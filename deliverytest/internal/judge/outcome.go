@@ -2,7 +2,8 @@ package judge
 
 import "github.com/deliverylint/deliverylint/deliverytest/internal/state"
 
-// This file defines what the engine reports to the judge about a finished scenario.
+// This file defines the facts about a finished scenario from which this package decides whether the
+// scenario passes.
 
 // An Outcome is what running a scenario has produced: the differences from the expected final
 // state, or an error, and the trace.
@@ -21,20 +22,21 @@ type Outcome struct {
 	// Trace lists what has happened during the scenario, for the report of a failure.
 	Trace Trace
 	// IsSwallowed is true if the fault gave the service an error, and the service acknowledged the
-	// message anyway, without repeating the operation.
+	// message anyway, without repeating the failed statement or call.
 	IsSwallowed bool
 	// IsStranded is true if the fault has hit the outbox relay, and the relay has left an outbox
 	// row unfinished.
 	IsStranded bool
-	// LacksOperation is true if an optional fault was not injected, because the service never made
-	// the fault's operation.
+	// LacksOperation is true if the scenario ran without its fault, because the service never made
+	// the statement or call at which the fault was planned, and the scenario allows that.
 	LacksOperation bool
 }
 
 // A Problem is an error, such as a panic or a timeout, that ends a run before it has a final state
 // to compare.
 type Problem struct {
-	// Kind classifies the problem, and is the name by which an Accept can tolerate it.
+	// Kind classifies the problem, such as "panic", and is the name by which a test can tolerate it
+	// with Service.Accept.
 	Kind ProblemKind
 	// Text describes the problem to the user.
 	Text string
@@ -42,13 +44,13 @@ type Problem struct {
 
 func (p *Problem) Error() string { return p.Text }
 
-// A ProblemKind classifies a [Problem]. Its value is the name by which an Accept tolerates the
-// problem, as in "crash: panic". Users store these names, so they must not change.
+// A ProblemKind classifies a [Problem]. Its value is the name by which a test tolerates the problem
+// with Service.Accept, as in "crash: panic". Users store these names, so they must not change.
 type ProblemKind string
 
 const (
 	// Misuse means that the test's setup or its machine has caused the problem, rather than the
-	// service. No Accept can tolerate it.
+	// service. A test cannot tolerate such a problem with Service.Accept.
 	Misuse ProblemKind = ""
 	// Unacknowledged means that the service never acknowledges a message.
 	Unacknowledged ProblemKind = "no acknowledgement"
@@ -65,7 +67,7 @@ const (
 	// TimedOut means that the service has not finished in time. The scenario is inconclusive, since
 	// the service may only be slow.
 	TimedOut ProblemKind = "timeout"
-	// Unreached means that the service never made the operation at which the fault was to be
-	// injected. The scenario is inconclusive.
+	// Unreached means that the service never made the statement or call at which the fault was to
+	// be injected. The scenario is inconclusive.
 	Unreached ProblemKind = "unreached step"
 )

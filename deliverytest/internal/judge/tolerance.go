@@ -10,7 +10,7 @@ import (
 )
 
 // This file lists the ways in which the final state of a correct service may differ, after a fault,
-// from the final state of the fault-free run. Such differences are tolerated without an Accept.
+// from the final state of the fault-free run. Such differences are tolerated automatically.
 
 // A Relay holds what a run knows about the service's outbox relay. It serves to decide which
 // duplicates and other differences a correct relay can cause.
@@ -18,8 +18,8 @@ type Relay struct {
 	// IsConcurrent is true if the relay runs at the same time as the handler, as in an end-to-end
 	// test. An in-process test runs the relay only between calls of the handler.
 	IsConcurrent bool
-	// Operations holds the operations that the relay is known to make, such as those of the
-	// fault-free run, and a program's background queries.
+	// Operations holds the statements and publishes that the outbox relay is known to make, such as
+	// those of the fault-free run, and a program's background queries.
 	Operations []op.Operation
 	// ReadsOutbox is true if a background loop of the program queries an outbox table, and so may
 	// find work there after a fault.
@@ -29,7 +29,8 @@ type Relay struct {
 	// HasLostClaim is true if, in a race, the transaction in which the paused relay had claimed its
 	// rows ended before that relay could go on.
 	HasLostClaim bool
-	// HasRivalPublished is true if, in a race, the second process has published anything.
+	// HasRivalPublished is true if, in a race of two replicas, the replica that the test has
+	// started second has published anything.
 	HasRivalPublished bool
 }
 
@@ -107,9 +108,9 @@ type Tolerance struct {
 	Inboxes []string
 }
 
-// mayHaveFailed reports whether an operation may have failed in the run. That is so after an
-// injected fault, and also after a race in an end-to-end test, since a paused operation of a
-// program may time out.
+// mayHaveFailed reports whether a statement or call of the service may have failed in the run. That
+// is so after an injected fault, and also after a race in an end-to-end test, since a paused call
+// of a program may time out.
 func (t *Tolerance) mayHaveFailed() bool {
 	return t.Faults.IsInjected() || t.Faults.IsReached() && t.Relay.IsConcurrent
 }

@@ -12,14 +12,14 @@ import (
 
 // This file records what happens during a run, and formats that record for the report of a failure.
 
-// A Trace lists the operations and events of one run, and keeps the last output of the program, for
-// the report of a failure. Its methods identify a process by a letter, such as "A". The zero Trace
-// is ready to use.
+// A Trace lists the operations (statements, publishes and other calls) and events of one run, and
+// keeps the last output of the program, for the report of a failure. Its methods identify a process
+// by a letter, such as "A". The zero Trace is ready to use.
 type Trace struct {
-	// lines holds the recorded operations and events, oldest first.
+	// lines holds the recorded statements, calls and events, oldest first.
 	lines []line
-	// IsBrief makes the trace leave out operations that have no remark. It is true while a scenario
-	// only repeats what the fault-free run has done.
+	// IsBrief makes the trace leave out each statement or call that has no remark such as "FAILS".
+	// It is true while a scenario only repeats what the fault-free run has done.
 	IsBrief bool
 	// Usual holds the lines that the program prints in a fault-free run, without the words that
 	// contain digits. Such lines explain no failure, so the trace leaves them out.
@@ -36,17 +36,18 @@ type Trace struct {
 	stackPrinter string
 }
 
-// A line is one operation or event in a [Trace].
+// A line is one statement, call or other event in a [Trace].
 type line struct {
-	// process is the letter of the process that the line is about, or [Nobody].
+	// process is the letter, such as "A", that names the process which the line is about, or
+	// [Nobody].
 	process string
 	// text describes the event, or is the text of the operation, such as an SQL statement.
 	text string
 	// remark is printed after an arrow to point out what happened at this line, such as "FAILS". It
 	// may be empty.
 	remark string
-	// isOperation is true for an operation of the service, and false for another event, such as the
-	// start of a process.
+	// isOperation is true for a statement, publish or other call of the service, and false for
+	// another event, such as the start of a process.
 	isOperation bool
 	// count is how many times in a row the same line has occurred.
 	count int
@@ -56,8 +57,8 @@ type line struct {
 // restart of a broker.
 const Nobody = " "
 
-// Event adds a line for something other than an operation, such as the start of a process. The
-// remark may be empty.
+// Event adds a line for something other than a statement or call, such as the start of a process.
+// The remark may be empty.
 func (t *Trace) Event(process, text, remark string) {
 	t.add(line{process: process, text: text, remark: remark})
 }
@@ -77,8 +78,9 @@ func (t *Trace) add(l line) {
 // that the process has open.
 const OutsideTx = "on another connection: "
 
-// Operation adds a line for an operation of the given process, unless t.IsBrief is true and the
-// remark is empty. It returns the index of the trace's last line, for use with [Trace.Crashes].
+// Operation adds a line for a statement, publish or other call of the given process, unless
+// t.IsBrief is true and the remark is empty. It returns the index of the trace's last line, for use
+// with [Trace.Crashes].
 func (t *Trace) Operation(process, text, remark string) int {
 	if !t.IsBrief || remark != "" {
 		t.add(line{process: process, text: text, remark: remark, isOperation: true})
@@ -99,13 +101,13 @@ func (t *Trace) Starts(process, text string) {
 	}
 }
 
-// LastLine returns the shortened text of the latest operation or event. It panics if the trace has
-// no lines.
+// LastLine returns the shortened text of the latest statement, call or event in the trace. It
+// panics if the trace has no lines.
 func (t *Trace) LastLine() string { return state.Short(t.lines[len(t.lines)-1].text) }
 
-// Crashes records that a process crashes after the operation in the line with the given index has
-// hung. If other lines were added meanwhile, that line is marked as hanging, and the crash gets a
-// new line. Otherwise the line's own remark already describes the crash.
+// Crashes records that a process crashes after the statement or call in the line with the given
+// index has hung. If other lines were added meanwhile, that line is marked as hanging, and the
+// crash gets a new line. Otherwise the line's own remark already describes the crash.
 func (t *Trace) Crashes(process string, index int) {
 	if len(t.lines) > index+1 {
 		t.lines[index].remark = "HANGS"
@@ -185,9 +187,10 @@ func (t *Trace) Explain(err error) error {
 // String formats the trace as [Trace.Located] does, without positions in the source.
 func (t Trace) String() string { return t.Located(nil) }
 
-// Located formats the trace for a report, followed by the program's last output. Each operation is
-// shown with the position in the source that locate returns for its text; locate may be nil. A long
-// trace is cut down to the 20 lines on either side of each remark, and at its start and end.
+// Located formats the trace for a report, followed by the program's last output. Each statement or
+// call is shown with the position in the source that locate returns for its text; locate may be
+// nil. A long trace is cut down to the 20 lines on either side of each remark, and at its start and
+// end.
 func (t Trace) Located(locate func(text string) string) string {
 	const context = 20
 	isShown := make([]bool, len(t.lines))

@@ -11,13 +11,14 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/words"
 )
 
-// This file names the wrong results of a scenario, and matches the arguments of Accept against
-// those names. Users store the names in their tests, so the names must not change.
+// This file names the wrong results of a scenario, and matches those names against the arguments of
+// Service.Accept, by which a test tolerates known failures. Users store the names in their tests,
+// so the names must not change.
 
 const (
-	// ignoredErrors is the argument of Accept that covers every scenario in which the service
-	// acknowledges a message although an operation has returned an error. That single bug would
-	// otherwise need an Accept for each operation.
+	// ignoredErrors is the argument of Service.Accept that tolerates every scenario in which the
+	// service acknowledges a message although a statement or call has returned an error. That
+	// single bug would otherwise need an Accept for each statement.
 	ignoredErrors = "ignored errors"
 	// earlyAck names the inconclusive result for a program that acknowledges before its work or not
 	// at all, so that the test cannot tell when a message has been handled.
@@ -27,22 +28,22 @@ const (
 // A wrongResult is one reason for which a scenario fails: a difference in the final state, a
 // [Problem] such as a panic, or an early acknowledgement.
 type wrongResult struct {
-	// name is what an Accept calls the wrong result, such as "missing orders" or
-	// "accounts.balance too high".
+	// name is the text by which a test tolerates the wrong result in a call of Service.Accept, such
+	// as "missing orders" or "accounts.balance too high".
 	name string
 	// text describes the wrong result in a report.
 	text string
-	// Difference is the difference in the final state. It is zero for a problem or an early
-	// acknowledgement.
+	// Difference says which row, message or field of the final state is wrong, and how. It is zero
+	// for an error such as a panic, and for an early acknowledgement.
 	state.Difference
 	// isLastUse is true if the difference is in a timestamp that seems to record only when a row
-	// was last used, such as last_seen_at. The scenario still fails, but the report suggests Ignore
-	// instead of Accept.
+	// was last used, such as last_seen_at. The scenario still fails, but the report suggests
+	// leaving the column out with Service.Ignore.
 	isLastUse bool
 }
 
-// wrongResultsOf returns everything that is wrong with the outcome o of the scenario s, before any
-// Accept is applied.
+// wrongResultsOf returns everything that is wrong with the outcome o of the scenario s, including
+// what the test tolerates with Service.Accept.
 func (j *Judge) wrongResultsOf(s *plan.Scenario, o *Outcome) (wrongResults []wrongResult) {
 	switch {
 	case o.Err != nil:
@@ -89,13 +90,13 @@ func (o *Outcome) problem() ProblemKind {
 }
 
 // isInconclusive reports whether w leaves open if the service has a bug. That is so for an early
-// acknowledgement, a timeout, and a fault whose operation never came.
+// acknowledgement, a timeout, and a fault that could not be injected.
 func (w wrongResult) isInconclusive() bool {
 	return w.name == earlyAck || w.name == string(TimedOut) || w.name == string(Unreached)
 }
 
-// covers reports whether what, the argument of an Accept, names the wrong result w under the given
-// kind of fault. The grammar of what is:
+// covers reports whether what, the first argument of a call of Service.Accept, tolerates the wrong
+// result w under the given kind of fault. The grammar of what is:
 //
 //	what   = clause { "; " clause }
 //	clause = fault { ", " fault } ": " result { ", " result }
@@ -119,8 +120,8 @@ func covers(what string, kind *fault.Kind, w wrongResult) bool {
 	})
 }
 
-// coversScenario reports whether what, the argument of an Accept, covers the whole scenario s,
-// whatever its wrong results are. These forms do:
+// coversScenario reports whether what, the first argument of a call of Service.Accept, tolerates
+// the whole scenario s, whatever its wrong results are. These forms do:
 //
 //   - "ignored errors", if the service has acknowledged its message after an error;
 //   - the bare name of a kind with [fault.Kind.IsAcceptedByName], such as "race";

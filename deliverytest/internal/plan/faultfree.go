@@ -1,5 +1,6 @@
-// Package plan lists the scenarios of a test, given the operations that the service has made in the
-// fault-free run. A scenario says which messages to deliver, and which fault to inject where.
+// Package plan lists the scenarios of a test, given the operations (statements, publishes and other
+// calls) that the service has made in the fault-free run. A scenario says which messages to
+// deliver, and which fault to inject where.
 //
 // In this package, "program" means the service of an end-to-end test, which runs as a separate
 // process. The package only decides: it has no goroutines, clock or I/O.
@@ -12,7 +13,8 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
-// This file describes the fault-free run, and selects the operations of that run that get faults.
+// This file describes the fault-free run, and selects the statements and calls of that run at which
+// scenarios inject faults.
 
 // A Method is the name of the method of deliverytest.Service that a test has called. The method
 // determines which scenarios the test gets.
@@ -44,7 +46,7 @@ type FaultFreeRun struct {
 	// Works holds what the service has done for each message, in the order of the messages.
 	Works []Work
 	// IsProgram is true for an end-to-end test, in which the service runs as a separate program.
-	// Each run then takes seconds, and the next message can arrive while an operation hangs.
+	// Each run then takes seconds, and the next message can arrive while a statement or call hangs.
 	IsProgram bool
 	// AcksEarly is true if a program has used a database or an HTTP API for a message after its
 	// last acknowledgement, or has not acknowledged a message at all.
@@ -65,26 +67,29 @@ type FaultFreeRun struct {
 	FixedPort int
 }
 
-// A Work lists the operations that the service has made for one message in the fault-free run.
+// A Work lists the statements, publishes and other calls that the service has made for one message
+// in the fault-free run.
 type Work struct {
-	// Handler holds the operations that the message's handler has made.
+	// Handler holds the statements, publishes and other calls that the service's handler has made
+	// for the message in the fault-free run, in order.
 	Handler []op.Operation
-	// Relay holds the operations that the outbox relay has made after the message, in all of its
-	// rounds.
+	// Relay holds the statements and publishes that the outbox relay has made after the message, in
+	// all of its rounds.
 	Relay []op.Operation
-	// FirstRound holds the operations of the relay's first round after the message. In an
-	// end-to-end test, the rounds cannot be told apart, so FirstRound equals Relay.
+	// FirstRound holds the statements and publishes of the outbox relay's first round after the
+	// message. In an end-to-end test, the rounds cannot be told apart, so FirstRound equals Relay.
 	FirstRound []op.Operation
 	// Acks identifies the acknowledgements that the service has sent while it worked on the
 	// message.
 	Acks []op.ID
-	// Delivery says how a broker has delivered the message to a program. It is nil if the message
-	// did not go through a broker, as with an HTTP request or an in-process test.
+	// Delivery says how a broker has delivered the message to a program, such as on which topic and
+	// with which key. It is nil if the message did not go through a broker, as with an HTTP request
+	// or an in-process test.
 	Delivery *op.Delivery
 }
 
-// Operations returns the handler's operations and the relay's operations, each for all messages
-// together.
+// Operations returns the statements and calls that the message handler has made, and the statements
+// and calls that the outbox relay has made, each for all messages together.
 func (run *FaultFreeRun) Operations() (handlers, relays []op.Operation) {
 	for _, w := range run.Works {
 		handlers = append(handlers, w.Handler...)
@@ -93,9 +98,10 @@ func (run *FaultFreeRun) Operations() (handlers, relays []op.Operation) {
 	return handlers, relays
 }
 
-// Divide appends a Work to run.Works for the next message of an end-to-end test. It splits all,
-// which holds every operation of the program for that message, between the handler and the outbox
-// relay. The relay's part begins at the first poll for whose statement shape isRelay reports true.
+// Divide appends to run.Works what the program of an end-to-end test has done for the next message.
+// It splits all, which holds every statement and call of the program for that message, between the
+// handler and the outbox relay. The relay's part begins at the first poll for whose text, without
+// its values, isRelay reports true.
 //
 // Divide also sets run.AcksEarly if the handler goes on working after its last acknowledgement, or
 // never acknowledges the message.
@@ -127,8 +133,9 @@ func (run *FaultFreeRun) Divide(all *op.Work, isRelay func(shape string) bool) {
 	run.AcksEarly = run.AcksEarly || worksAfterAck || !slices.Contains(w.Acks, op.Acknowledgement.First())
 }
 
-// faultTargets returns the operations at which faults are injected. If a loop repeats an operation
-// with the same text, only the first two repetitions and the last repetition are returned.
+// faultTargets selects, from the given statements and calls, the operations at which faults are
+// injected. If a loop repeats an operation with the same text, only the first two repetitions and
+// the last repetition are returned.
 func faultTargets(operations []op.Operation) (chosen []op.Operation) {
 	total := map[string]int{}
 	seen := map[string]int{}
@@ -164,14 +171,16 @@ func (run *FaultFreeRun) firstEquivalentOf(i int) int {
 	})
 }
 
-// isSameOperation reports whether two operations, made for different messages, do the same apart
-// from their values: they have the same ID and statement shape, and both or neither autocommit.
+// isSameOperation reports whether two statements or calls, made for different messages, do the
+// same: they have the same ID, and the same text apart from their values, and both or neither
+// autocommit.
 func isSameOperation(a, b op.Operation) bool {
 	return a.ID() == b.ID() && a.Shape == b.Shape && a.Autocommits == b.Autocommits
 }
 
-// handlerOf returns the handler's operations for message i. It returns nil if an earlier message is
-// handled in the same way, since the faults are then injected for the earlier message only.
+// handlerOf returns the statements and calls that the handler has made for message i. It returns
+// nil if an earlier message is handled in the same way, since the faults are then injected for the
+// earlier message only.
 func (run *FaultFreeRun) handlerOf(i int) []op.Operation {
 	if run.firstEquivalentOf(i) < i {
 		return nil
@@ -179,9 +188,9 @@ func (run *FaultFreeRun) handlerOf(i int) []op.Operation {
 	return run.Works[i].Handler
 }
 
-// relayOf returns the relay's operations for message i at which faults are injected. In an
-// end-to-end test, it leaves out each operation that the relay has also made for an earlier
-// message.
+// relayOf returns the outbox relay's operations (statements and publishes) for message i at which
+// faults are injected. In an end-to-end test, it leaves out each operation that the relay has also
+// made for an earlier message.
 func (run *FaultFreeRun) relayOf(i int) []op.Operation {
 	return slices.DeleteFunc(faultTargets(run.Works[i].Relay), func(o op.Operation) bool {
 		return run.IsProgram && slices.ContainsFunc(run.Works[:i], func(earlier Work) bool {

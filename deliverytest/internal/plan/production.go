@@ -9,12 +9,12 @@ import (
 )
 
 // This file lists the scenarios for events of production: backlogs, deployments and broken
-// connections. Each event is tried at the operation where it matters most, rather than at every
-// operation.
+// connections. Each event is tried at the statement or call of the service where it matters most,
+// rather than at every call.
 
-// production returns the scenarios for backlogs, starts, shutdowns, broken connections and fallback
-// relays. Most of these need a second message, and an acknowledgement that shows when a message has
-// been handled, and are left out otherwise.
+// production returns the scenarios for backlogs, starts, shutdowns, broken connections and relays
+// that send only what the handler has failed to send. Most of these need a second message, and an
+// acknowledgement that shows when a message has been handled, and are left out otherwise.
 func (p planner) production() []*Scenario {
 	if len(p.Works) < 2 || p.AcksEarly {
 		return slices.Concat(p.fallbackRelayFaults(), p.firstStart())
@@ -24,8 +24,8 @@ func (p planner) production() []*Scenario {
 }
 
 // consumerBacklogs returns the scenarios in which the first two messages already wait in the broker
-// when the program starts. The program's first operation is then slow, fails, or coincides with
-// SIGTERM. In a further scenario, a malformed message waits in front of a valid message.
+// when the program starts. The program's first statement or call is then slow, fails, or coincides
+// with SIGTERM. In a further scenario, a malformed message waits in front of a valid message.
 func (p planner) consumerBacklogs() (scenarios []*Scenario) {
 	first, second := p.Works[0], p.Works[1]
 	at := slices.IndexFunc(first.Handler, func(o op.Operation) bool { return o.Risk != op.Unconfirmed })
@@ -117,9 +117,9 @@ func (p planner) disconnections() (scenarios []*Scenario) {
 	return scenarios
 }
 
-// firstStart returns a scenario in which the first request arrives while a server is still setting
-// up a new database. It returns nil unless the program runs statements as it starts, and the
-// request leads to a publish or to an HTTP call that writes.
+// firstStart returns a scenario in which the first request arrives while the program under test is
+// still setting up a new database. It returns nil unless the program runs statements as it starts,
+// and the request leads to a publish or to an HTTP call that writes.
 func (p planner) firstStart() []*Scenario {
 	w := p.Works[0]
 	hasOutgoing := slices.ContainsFunc(slices.Concat(w.Handler, w.Relay), op.Operation.IsOutgoing)
@@ -135,7 +135,7 @@ func (p planner) firstStart() []*Scenario {
 // fallbackRelayFaults returns the scenarios for a fallback relay, which only sends what the handler
 // has failed to send, and so sends nothing in the fault-free run. Each scenario has two faults: the
 // handler's first publish or writing HTTP call fails, which gives the relay work, and the relay's
-// retry of that operation then meets a crash or another failure.
+// retry of that call then meets a crash or another failure.
 func (p planner) fallbackRelayFaults() (scenarios []*Scenario) {
 	if _, relays := p.Operations(); !p.HasRelay || slices.ContainsFunc(relays, op.Operation.IsOutgoing) {
 		return nil

@@ -11,7 +11,7 @@ import (
 )
 
 // This file defines a scenario, and lists the scenarios with duplicates, races, faults at single
-// operations, and changed orders of messages.
+// statements or calls, and changed orders of messages.
 
 // A Scenario is the plan for one run of the service: which messages to deliver in which way, and
 // which faults to inject. Each scenario becomes a subtest.
@@ -23,13 +23,14 @@ type Scenario struct {
 	Subject string
 	// When is a clause that describes the scenario, such as "message 1 comes twice".
 	When string
-	// Repeats lists further kinds of fault whose wrong results this scenario can show too, beside
+	// Repeats lists further kinds of fault that can expose the same bugs as this scenario, beside
 	// the kinds in [fault.Kind.Repeats]. See [Scenario.RepeatedKinds].
 	Repeats []*fault.Kind
-	// Script selects the procedure by which the engine delivers the scenario's messages.
+	// Script selects how the test delivers the scenario's messages: for example twice, in another
+	// order, or to two replicas at once.
 	Script Script
-	// Messages holds the indexes of the test's messages that the Script works with. Each constant
-	// of type [Script] says what the elements mean.
+	// Messages holds the indexes of the test's messages that the scenario repeats, races, reorders
+	// or injects a fault into. Each constant of type [Script] says what the elements mean.
 	Messages []int
 	// Faults lists the faults to inject, in order. It is empty if the scenario only repeats or
 	// reorders messages.
@@ -38,17 +39,17 @@ type Scenario struct {
 	// message, so that the final states of both orders count as right. It is 0 if there is no such
 	// message.
 	Swap int
-	// Shorter is set for some outages, and is the scenario in which the same operation fails only
-	// once. If the service does not use the server again after that single failure, the outage
-	// would show nothing new, and is skipped.
+	// Shorter is set for some outages, and is the scenario in which the same statement or call
+	// fails only once. If the service does not use the server again after that single failure, the
+	// outage would show nothing new, and is skipped.
 	Shorter *Scenario
 	// IsLong is true if the run is expected to be slow, because it must wait for the program's
 	// backoff.
 	IsLong bool
 }
 
-// A Script names the procedure by which the engine delivers the messages in [Scenario.Messages].
-// The test's earlier messages are delivered first, without faults.
+// A Script names the procedure by which the test delivers the messages in [Scenario.Messages], such
+// as twice or in a race. The test's earlier messages are delivered first, without faults.
 type Script int
 
 const (
@@ -64,8 +65,8 @@ const (
 	// Request injects the fault while the service handles Messages[0], and does not repeat that
 	// request if it fails.
 	Request
-	// Overtake makes an operation for Messages[0] hang, and meanwhile delivers the test's next
-	// message.
+	// Overtake makes a statement or call for Messages[0] hang, and meanwhile delivers the test's
+	// next message.
 	Overtake
 	// RelayRace lets the outbox relays of two replicas work at the same time on the rows that
 	// Messages[0] has stored.
@@ -94,8 +95,9 @@ const (
 )
 
 // RepeatedKinds returns the other kinds of fault whose wrong results s can show too, in part by
-// chance. For example, a backlog can show the same wrong result as a duplicate. An Accept for one
-// of these kinds also covers s, so s is judged after the scenarios of these kinds.
+// chance. For example, a backlog can show the same wrong result as a duplicate. A wrong result that
+// the test tolerates under one of these kinds is also tolerated in s, so s is judged after the
+// scenarios of these kinds.
 func (s *Scenario) RepeatedKinds() []*fault.Kind { return slices.Concat(s.Kind.Repeats, s.Repeats) }
 
 // KeepsOrder reports whether s delivers each message for the first time in the test's order, and
@@ -104,13 +106,15 @@ func (s *Scenario) KeepsOrder() bool {
 	return s.Swap == 0 && s.Script != Order && s.Script != OutOfOrder
 }
 
-// Label names the scenario's kind of fault and the operation of its last fault, as in
-// "crash at COMMIT". Users store labels in calls of Accept.
+// Label names the scenario's kind of fault and the statement or call at which its last fault is
+// injected, as in "crash at COMMIT". Users pass labels to Service.Accept to tolerate a scenario's
+// failure.
 func (s *Scenario) Label() string { return s.Kind.Name + s.Place() }
 
-// Place returns the part of [Scenario.Label] that names the operation of the last fault, such as
-// " at COMMIT", or " within UPDATE orders" for a write that is paused before it commits. Place
-// returns "" if that fault has no operation, or if there is no fault.
+// Place returns the part of [Scenario.Label] that names the statement or call at which the
+// scenario's last fault is injected, such as " at COMMIT", or " within UPDATE orders" for a write
+// that is paused before it commits. Place returns "" if that fault is tied to no call, or if there
+// is no fault.
 func (s *Scenario) Place() string {
 	if len(s.Faults) == 0 {
 		return ""
@@ -136,7 +140,8 @@ func (s *Scenario) Name() string { return s.Subject + "/" + s.Label() }
 // A planner lists the scenarios of one test, from the test's fault-free run and the method that the
 // test has called.
 type planner struct {
-	// FaultFreeRun lists the operations that the service makes without a fault.
+	// FaultFreeRun lists the statements and calls that the service makes without a fault, which are
+	// the places at which scenarios inject faults.
 	*FaultFreeRun
 	// Method is the method of Service that the test has called, such as Messages.
 	Method
@@ -160,8 +165,8 @@ func Scenarios(method Method, run *FaultFreeRun) (scenarios []*Scenario, notes [
 	default:
 		scenarios = slices.Concat(p.outOfOrderMessages(), p.races())
 	}
-	// Scenarios that can repeat the wrong results of other kinds of fault go last, because their
-	// verdicts depend on the verdicts for those kinds.
+	// Scenarios that can repeat the wrong results of other kinds of fault go last, because whether
+	// they pass depends on what the test has tolerated under those kinds.
 	slices.SortStableFunc(scenarios, func(a, b *Scenario) int {
 		return min(1, len(a.RepeatedKinds())) - min(1, len(b.RepeatedKinds()))
 	})
@@ -205,7 +210,8 @@ func Scenarios(method Method, run *FaultFreeRun) (scenarios []*Scenario, notes [
 }
 
 // withPauses returns a copy of the race scenario s for each point at which the first process can be
-// paused. The operations are those that the first process makes for s.Messages[0]. The points are:
+// paused. The operations are the statements and calls that the first process makes for
+// s.Messages[0]. The points are:
 //
 //   - Before each operation, once an operation other than BEGIN has run. Until then, the process
 //     might as well not have started.
@@ -224,8 +230,8 @@ func withPauses(s Scenario, operations []op.Operation) (scenarios []*Scenario) {
 	}
 	hasBegun := false
 	for _, o := range faultTargets(operations) {
-		// A poll or an HTTP response needs no pause of its own, since the next operation follows at
-		// once.
+		// A poll or an HTTP response needs no pause of its own, since the service's next statement
+		// or call follows at once.
 		if hasBegun && o.Kind != op.Poll && o.Kind != op.HTTPResponse {
 			add(fault.Pause, o)
 			if lock := ownerlessLockAt(o, operations); lock != "" {
@@ -244,8 +250,8 @@ func withPauses(s Scenario, operations []op.Operation) (scenarios []*Scenario) {
 	return scenarios
 }
 
-// ownerlessLockAt returns the name of a lock that the process holds at the operation o, and that a
-// later operation deletes without checking who holds it, as a plain Redis DEL does. It returns ""
+// ownerlessLockAt returns the name of a lock that the process holds at the statement or call o, and
+// that a later call deletes without checking who holds it, as a plain Redis DEL does. It returns ""
 // if there is no such lock. The operations must include o.
 func ownerlessLockAt(o op.Operation, operations []op.Operation) string {
 	at := slices.IndexFunc(operations, func(other op.Operation) bool { return other.ID() == o.ID() })
@@ -309,9 +315,9 @@ func (p planner) races() (scenarios []*Scenario) {
 	return scenarios
 }
 
-// faults returns the scenarios that inject a fault at a single operation. Each operation of the
-// handler and of the relay gets each applicable kind in [fault.Table], and acknowledgements get a
-// crash.
+// faults returns the scenarios that inject a fault at a single operation, such as a statement or a
+// publish. Each operation of the handler and of the relay gets each applicable kind in
+// [fault.Table], and acknowledgements get a crash.
 func (p planner) faults() (scenarios []*Scenario) {
 	for i := range p.Works {
 		scenarios = append(scenarios, p.faultsAt(i, faultTargets(p.handlerOf(i)), false)...)
@@ -328,10 +334,10 @@ func (p planner) faults() (scenarios []*Scenario) {
 	return scenarios
 }
 
-// faultsAt returns a scenario for each of the given operations of message i and each kind of fault
-// that fits the operation. isRelay says whether the operations are the relay's or the handler's. In
-// an end-to-end test, where outages are slow, only the first operation on each server gets an
-// outage.
+// faultsAt returns a scenario for each of the given operations (statements and calls) for message i
+// and each kind of fault that fits the operation. isRelay says whether the operations are the
+// relay's or the handler's. In an end-to-end test, where outages are slow, only the first operation
+// on each server gets an outage.
 func (p planner) faultsAt(i int, operations []op.Operation, isRelay bool) (scenarios []*Scenario) {
 	hasOutage := map[string]bool{}
 	hasOutageInTx := false
@@ -348,15 +354,15 @@ func (p planner) faultsAt(i int, operations []op.Operation, isRelay bool) (scena
 				continue
 			case kind.IsAmbiguous() && o.Kind == op.Publish && isRelay && !p.IsProgram:
 				// In an in-process test, the relay's next round repeats the publish, just as it
-				// does after a crash at the next operation. This scenario would show nothing new.
+				// does after a crash at its next statement. This scenario would show nothing new.
 				continue
 			case isOutage && p.IsProgram:
 				s.IsLong = true
 				hasOutage[o.Server] = true
 			case isOutage && o.Kind == op.Write && !o.Autocommits && !hasOutageInTx:
-				// The outage at the first write in a transaction always runs, and so gets no
-				// Shorter: it ends the session, which gives the service another error than a single
-				// failure does.
+				// The outage at the first write in a transaction always runs, even if the service
+				// does not retry after a single failure: the outage ends the session, which gives
+				// the service another error than a single failure does.
 				hasOutageInTx = true
 			case isOutage:
 				s.Shorter = byKind[kind.Prolongs]
@@ -368,8 +374,9 @@ func (p planner) faultsAt(i int, operations []op.Operation, isRelay bool) (scena
 	return scenarios
 }
 
-// withFault returns a scenario that injects one fault of the given kind at the operation at of
-// message i. The clause when describes the scenario in reports.
+// withFault returns a scenario that injects one fault of the given kind while the service handles
+// message i. The argument at identifies the statement or call that gets the fault. The clause when
+// describes the scenario in reports.
 func (p planner) withFault(i int, kind *fault.Kind, at op.ID, when string) *Scenario {
 	s := &Scenario{
 		Kind: kind, Subject: p.NameOf(i), When: when,
@@ -424,9 +431,9 @@ func (p planner) lostAcks(i int) []op.ID {
 	}
 }
 
-// overlappingMessages returns the scenarios in which the next message arrives while an operation
-// for message i hangs, so that the program works on two messages at once. Only end-to-end tests get
-// them.
+// overlappingMessages returns the scenarios in which the next message arrives while a statement or
+// call for message i hangs, so that the program works on two messages at once. Only end-to-end
+// tests get them.
 func (p planner) overlappingMessages(i int) (scenarios []*Scenario) {
 	if !p.IsProgram || i+1 == len(p.Works) {
 		return nil

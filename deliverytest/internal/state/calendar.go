@@ -15,14 +15,15 @@ import (
 // A calendar compares the times in a golden file with the times of the current run, which may take
 // place on a later day or in another time zone.
 type calendar struct {
-	// then is the clock of the run that wrote the golden file.
+	// then holds the start and end times of the run that wrote the golden file.
 	then Clock
-	// now is the clock of the current run.
+	// now holds the start and end times of the current run, which is compared with the golden file.
 	now Clock
 }
 
 // isDate reports whether m is a date without a time of day. A golden file stores such a date as it
-// is, because a placeholder relative to the clock would not say which day is meant.
+// is, because an offset from the time of the run, such as <now+2d>, would not say which day is
+// meant.
 func (m timestamp) isDate() bool { return m.unit == day }
 
 // storedTimes matches the times in a golden file, both literal times and placeholders such as
@@ -30,15 +31,15 @@ func (m timestamp) isDate() bool { return m.unit == day }
 var storedTimes = regexp.MustCompile(offsetPlaceholder.String() + "|" + tokenPattern.String())
 
 // match pairs the times that one field has in the current run, given as parts, with the times in
-// recorded, which is the text of that field's values in the golden file. It sets the placeholder of
-// each matching part so that the part is rendered as the golden file has it.
+// recorded, which is the text of that field's values in the golden file. It makes each matching
+// time compare as equal, by giving it the text that the golden file has for it.
 func (c calendar) match(recorded string, parts []*part) {
 	stored := slices.DeleteFunc(storedTimes.FindAllString(recorded, -1), isUUID)
 	slices.Sort(stored)
 	stored = slices.Compact(stored)
-	// A date that follows the clock may, a day later, equal another date in the golden file by
-	// chance. So if every time can be explained as having moved with the clock, that explanation
-	// wins.
+	// A date that is computed from the current time may, a day later, equal another date in the
+	// golden file by chance. So if every time can be explained as having moved with the clock, that
+	// explanation wins.
 	moved := func(p *part) int {
 		if i := slices.Index(stored, p.placeholder); i >= 0 {
 			return i
@@ -59,7 +60,7 @@ func (c calendar) match(recorded string, parts []*part) {
 }
 
 // hasMoved reports whether the time p of the current run is what stored, a time or a placeholder in
-// the golden file, has become if it follows the clock.
+// the golden file, has become if the service computes it from the current time.
 func (c calendar) hasMoved(stored string, p *part) bool {
 	if offset, form, ok := offsetOf(stored); ok {
 		return form == p.form && c.hasOffset(p, offset)
@@ -138,13 +139,13 @@ func monthsAfter(t time.Time, n int) []time.Time {
 	return []time.Time{carried, carried.AddDate(0, 0, -carried.Day())}
 }
 
-// hasOffset reports whether the time p is at the given offset from the current clock. The offset
-// comes from a placeholder in the golden file, such as <now+30d>, so the comparison allows for
-// rounding, months of different lengths, daylight saving time and time zones.
+// hasOffset reports whether the time p is at the given offset from the time of the current run. The
+// offset comes from a placeholder in the golden file, such as <now+30d>, so the comparison allows
+// for rounding, months of different lengths, daylight saving time and time zones.
 func (c calendar) hasOffset(p *part, offset time.Duration) bool {
 	const month = 730*time.Hour + 30*time.Minute
-	// A placeholder names the roundest offset that fits its run, so it can be off by the run's
-	// length.
+	// A text such as <now+30d> in the golden file names the roundest offset that fits the run which
+	// wrote it, so it can be off by the run's length.
 	rounding := c.then.Ended.Sub(c.then.Began) + slack
 	if p.isEarly {
 		rounding = c.then.Ended.Sub(c.then.Epoch) + slack
@@ -177,9 +178,9 @@ var otherDates = regexp.MustCompile(`(?i)((?:(?:mon|tue|wed|thu|fri|sat|sun)[a-z
 	`(\d*20\d\d)((?:0[1-9]|1[0-2])?(?:[./-][QW]?\d\d?\b){0,2}(?:,? \d\d?:\d\d\b)?\d*)`)
 
 // replaceLooseDates hides the dates in a JSON literal that cannot be parsed reliably, such as "Jan
-// 5, 2027", and that may follow the clock: their year is the current or the next year, either now
-// or when the golden file was written. On the day on which the file was written, only the year is
-// replaced, by <year>. On a later day, the whole date is replaced by <date>.
+// 5, 2027", and that may be computed from the current time: their year is the current or the next
+// year, either now or when the golden file was written. On the day on which the file was written,
+// only the year is replaced, by <year>. On a later day, the whole date is replaced by <date>.
 func (c calendar) replaceLooseDates(literal string) string {
 	isLater := false
 	for _, zone := range []time.Duration{0, zoneOf(c.then.Ended), zoneOf(c.now.Ended)} {

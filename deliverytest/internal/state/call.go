@@ -41,9 +41,10 @@ func AddRequest(earlier []Request, q Request) []Request {
 	return append(slices.DeleteFunc(slices.Clone(earlier), isReplaced), q)
 }
 
-// Calls returns a snapshot entry for each HTTP request. It replaces a request's volatile values,
-// such as access tokens, by [Hidden], so that they are not compared. A value that also occurs in
-// the test's messages or in the tables is ordinary data, and is kept.
+// Calls converts the service's HTTP requests to entries of the run's final state, one for each
+// request. It replaces a request's volatile values, such as access tokens, by [Hidden], so that
+// they are not compared. A value that also occurs in the test's messages or in the tables is
+// ordinary data, and is kept.
 func Calls(requests []Request, messages []string, tables map[string][]string) (entries Snapshot) {
 	for _, q := range requests {
 		row := maps.Clone(q.Row)

@@ -30,7 +30,8 @@ const (
 type Difference struct {
 	// Kind says whether something is changed, missing, extra, duplicated or out of order.
 	Kind Kind
-	// Source is the table, topic, HTTP call or in-memory state that differs; see [Entry].
+	// Source is the table, topic, HTTP call or in-memory state that differs from the expected
+	// state, such as "orders" or "publish:orders.placed"; see [Entry].
 	Source string
 	// Field is the name of the field that differs if Kind is Changed, and is otherwise empty.
 	Field string
@@ -50,7 +51,8 @@ type Difference struct {
 	// key with a time to live.
 	Expires bool
 	// Name identifies the difference without its values, such as "orders.status" or "extra orders".
-	// Users store these names in calls of Accept, so the names must not change.
+	// Users store these names in calls of Service.Accept, to tolerate a difference, so the names
+	// must not change.
 	Name string
 	// Text describes the difference in a report, such as `orders.cents is 900, but should be 450`.
 	Text string
@@ -65,9 +67,9 @@ func (d Difference) Excess() float64 {
 	return valueOf(d.Got) - valueOf(d.Want)
 }
 
-// Pattern returns the pattern that a test would list in Ignore to leave d out, such as
-// "orders.status". If a part of the field's name contains a UUID, the pattern ends before that
-// part, because the next run will have another UUID.
+// Pattern returns the pattern that a test would list in Service.Ignore to leave d out of
+// comparisons, such as "orders.status". If a part of the field's name contains a UUID, the pattern
+// ends before that part, because the next run will have another UUID.
 func (d Difference) Pattern() string {
 	names := strings.Split(d.Field, ".")
 	if i := slices.IndexFunc(names, uuidPattern.MatchString); i >= 0 {
@@ -116,14 +118,14 @@ func (d Difference) IsTime() bool {
 	return isWithin(d.Got, 0) && isOther(d.Want) || isWithin(d.Want, 0) && isOther(d.Got)
 }
 
-// IsDelay reports whether d is a changed time field whose actual and expected values both follow
-// the clock and are within a day of the present.
+// IsDelay reports whether d is a changed time field whose actual and expected values are both
+// computed from the current time, and are within a day of the present.
 func (d Difference) IsDelay() bool { return isWithin(d.Got, day) && isWithin(d.Want, day) }
 
 // Diff returns the differences between the expected snapshot want and the actual snapshot got,
-// after replacing generated values by placeholders. The list is sorted by source: messages and HTTP
-// calls come first, and inbox tables and mismatched IDs come last. Diff does not compare the order
-// of messages; see [Placeholders.Reordered].
+// after replacing generated values, such as IDs, by placeholders such as <new orders.id>. The list
+// is sorted by table or topic: messages and HTTP calls come first, and inbox tables and mismatched
+// IDs come last. Diff does not compare the order of messages; see [Placeholders.Reordered].
 func (ph *Placeholders) Diff(want, got Snapshot) []Difference {
 	if ph.agreeFolded(want, got, func(want, got Snapshot) bool { return len(ph.diff(want, got)) == 0 }) {
 		return nil
@@ -131,8 +133,8 @@ func (ph *Placeholders) Diff(want, got Snapshot) []Difference {
 	return ph.diff(want.unfolded(), got.unfolded())
 }
 
-// diff implements [Placeholders.Diff] for the snapshots as they are: it does not flatten a large
-// JSON value that is stored as one literal.
+// diff returns the differences between the expected state want and the actual state got, as
+// [Placeholders.Diff] does, but compares a large JSON value as one text instead of field by field.
 func (ph *Placeholders) diff(want, got Snapshot) []Difference {
 	a, b := ph.split(want), ph.split(got)
 	matchTimes(a, b)
@@ -145,21 +147,22 @@ func (ph *Placeholders) diff(want, got Snapshot) []Difference {
 	return diff(render(a, ownPlaceholder), rendered, duplicates)
 }
 
-// An entryKey is a comparable form of an [Entry]. Two entries have the same entryKey if they have
-// the same source and the same fields.
+// An entryKey is a form of a table row, message or HTTP call (an [Entry]) that can be a map key.
+// Two entries have the same entryKey if they have the same table, topic or endpoint, and the same
+// fields.
 type entryKey struct {
 	// source is the name of the entry's table, topic, HTTP call or in-memory state.
 	source string
-	// row holds all fields of the entry, formatted by [Row.String].
+	// row holds all fields of the table row or message, as one line of JSON.
 	row string
 }
 
-// key returns the source and the fields of e in a form that can be a map key.
+// key returns the table or topic and the fields of e in a form that can be a map key.
 func (e Entry) key() entryKey { return entryKey{e.Source, e.Row.String()} }
 
-// subtract compares two snapshots as multisets. It returns the entries that only a has, and the
-// entries that only b has, each sorted. A row that one snapshot removes counts as a row that the
-// other snapshot adds.
+// subtract compares two snapshots as multisets. It returns the rows and messages that only a has,
+// and the rows and messages that only b has, each sorted. A row that one snapshot removes counts as
+// a row that the other snapshot adds.
 func subtract(a, b Snapshot) (onlyA, onlyB Snapshot) {
 	counts := map[entryKey]int{}
 	entries := map[entryKey]Entry{}
@@ -278,10 +281,10 @@ func describe(e Entry, ofTable, ofTopic, ofCall string) string {
 	return fmt.Sprintf("%s %s %s", e.Source, ofTable, Short(e.Row.String()))
 }
 
-// nearest finds the candidate that is most likely a changed version of e: the entry of the same
-// source that differs from e in the fewest fields. It returns the candidate's index and the names
-// of those fields, or -1 if no candidate shares a value with e. The candidates must be sorted by
-// source, and only the first 100 of e's source are searched.
+// nearest finds the candidate that is most likely a changed version of e: the row or message of the
+// same table or topic that differs from e in the fewest fields. It returns the candidate's index
+// and the names of those fields, or -1 if no candidate shares a value with e. The candidates must
+// be sorted by source, and only the first 100 of e's source are searched.
 func nearest(e Entry, candidates Snapshot) (best int, fields []string) {
 	best = -1
 	first := slices.IndexFunc(candidates, func(c Entry) bool { return c.Source == e.Source })

@@ -8,13 +8,15 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/words"
 )
 
-// A Filter reports whether a field of a table, topic or other source is selected. When it is called
-// with an empty field, it reports whether the whole source is selected.
+// A Filter reports whether a field is selected, for example to be left out of a comparison. source
+// names the field's table, topic, HTTP call or in-memory state. When it is called with an empty
+// field, it reports whether the whole source is selected.
 type Filter func(source, field string) bool
 
 // Patterns returns a filter for the patterns of a test's Ignore list, which have the syntax of
-// [path.Match]. A pattern is matched against a source, such as "orders", and against a source with
-// a field, such as "orders.payload". It also selects all fields that are nested in what it matches.
+// [path.Match]. A pattern is matched against the name of a table or topic, such as "orders", and
+// against that name with a field, such as "orders.payload". It also selects all fields that are
+// nested in what it matches.
 func Patterns(patterns []string) Filter {
 	return func(source, field string) bool {
 		if len(patterns) == 0 {
@@ -82,7 +84,8 @@ func TableNamed(name string, snap Snapshot) string {
 	return name
 }
 
-// Without returns a copy of snap without the sources and fields that any of the filters selects.
+// Without returns a copy of snap without the tables, topics and fields that any of the filters
+// selects.
 func (snap Snapshot) Without(filters ...Filter) (rest Snapshot) {
 	isSelected := func(source, field string) bool {
 		for _, selects := range filters {

@@ -10,7 +10,7 @@ import (
 // A large array or object whose elements are small stays folded: its JSON is stored as one literal.
 // If two snapshots are equal with their folded literals, and nothing in those literals needs a
 // placeholder, then the snapshots are equal. In every other case the literals are unfolded, that
-// is, flattened into fields, so that no verdict depends on the size of a value.
+// is, flattened into fields, so that whether a test passes never depends on the size of a value.
 
 // foldSize is the size in bytes from which a JSON object or array may be kept as one literal,
 // instead of being flattened into fields.
@@ -56,8 +56,8 @@ func (snap Snapshot) unfolded() Snapshot {
 }
 
 // Exposed returns a copy of snap in which a large JSON value is flattened into fields if one of the
-// Ignore patterns might select a field inside it. Call Exposed before [Snapshot.Without], which
-// cannot see into a value that has not been flattened.
+// patterns, from the test's Service.Ignore, might select a field inside it. Call Exposed before
+// [Snapshot.Without], which cannot see into a value that has not been flattened.
 func (snap Snapshot) Exposed(patterns []string) Snapshot {
 	return snap.unfoldedIf(func(source, name string) bool {
 		below := source + "." + name + "."
@@ -69,9 +69,9 @@ func (snap Snapshot) Exposed(patterns []string) Snapshot {
 	})
 }
 
-// isConstant reports whether the field of e with the given name holds a large value in which
-// nothing needs a placeholder, so that the value can be compared as plain text. The caller must
-// hold ph.mu.
+// isConstant reports whether the field of e with the given name holds a large value that contains
+// no generated ID or other text that differs between runs, so that the value can be compared as
+// plain text. The caller must hold ph.mu.
 func (ph *Placeholders) isConstant(e Entry, name string) bool {
 	literal := e.Row[name]
 	if len(literal) < foldSize {
@@ -96,9 +96,9 @@ func (ph *Placeholders) isConstant(e Entry, name string) bool {
 }
 
 // agreeFolded is the fast path for comparing snapshots with large JSON values. It reports whether
-// want and got have such values, none of the values needs a placeholder, and agree returns true for
-// the snapshots as they are. If the result is false, the caller must flatten the values and compare
-// again.
+// want and got have such values, none of the values contains anything that differs between runs,
+// such as a generated ID, and agree returns true for the snapshots as they are. If the result is
+// false, the caller must flatten the values and compare again.
 func (ph *Placeholders) agreeFolded(want, got Snapshot, agree func(want, got Snapshot) bool) bool {
 	ph.mu.RLock()
 	hasFolded := false

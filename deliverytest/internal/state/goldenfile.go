@@ -21,11 +21,12 @@ const FileVersion = 2
 type GoldenFile struct {
 	// Version is the format version of the file, from 1 to [FileVersion].
 	Version int
-	// recorded is the clock of the run that wrote the file, in that machine's time zone. It is zero
-	// for a file of version 1.
+	// recorded holds the start and end times of the run that wrote the file, in that machine's time
+	// zone. It is zero for a file of version 1.
 	recorded Clock
-	// entries holds the rows, messages and calls of the final state, with placeholders for
-	// generated values. For an updated row, it has the new version but not the old version.
+	// entries holds the rows, messages and calls of the final state, with placeholders such as
+	// <now> for generated values. For an updated row, it has the new version but not the old
+	// version.
 	entries Snapshot
 	// unchanged lists the tables that existed but that the run did not change, so that they can be
 	// told from tables that were added to the schema after the file was written.

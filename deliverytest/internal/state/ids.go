@@ -25,9 +25,9 @@ var numberedID = regexp.MustCompile(`<new ([^<>]*)#(\w+)>`)
 func nameIDs(rows []splitEntry) {
 	// A use is one occurrence of a generated ID.
 	type use struct {
-		// part is the piece of a value that holds the ID.
+		// part is the piece of a field's value that holds the ID, such as the UUID in a URL.
 		*part
-		// field is the source and the name of the field, such as "orders.id".
+		// field names the table or topic and the field in which the ID occurs, such as "orders.id".
 		field string
 		// row is the text of the whole row in which the ID occurs.
 		row string
@@ -60,8 +60,9 @@ func nameIDs(rows []splitEntry) {
 			}
 		}
 	}
-	// The origin of an ID is the use with the lowest rank. Prefer a field that holds only the ID,
-	// then a table to a message, then a field called "id", and then the shortest name.
+	// The field that has generated an ID (its origin) is taken to be the occurrence with the lowest
+	// rank. Prefer a field that holds only the ID, then a table to a message, then a field called
+	// "id", and then the shortest name.
 	rank := func(u use) string {
 		return fmt.Sprintf("%t %t %t %3d %s",
 			!u.isWhole, !IsTable(u.field), !strings.HasSuffix(u.field, ".id"), len(u.field), u.field)
@@ -71,9 +72,10 @@ func nameIDs(rows []splitEntry) {
 	for _, id := range order {
 		origin := slices.MinFunc(uses[id], func(a, b use) int { return strings.Compare(rank(a), rank(b)) })
 		byOrigin[origin.field] = append(byOrigin[origin.field], id)
-		// An ID in several rows of its origin may identify a process or a batch, and a fault can
-		// change which rows share it. Such an origin gets no numbers. Nor does an origin with IDs
-		// that are too short to be matched across fields.
+		// An ID that occurs in several rows of the field that generated it may identify a process
+		// or a batch, and a fault can change which rows share it. The IDs of such a field are not
+		// numbered as in <new orders.id#2>. Nor are the IDs of a field with IDs that are too short
+		// to be matched across fields.
 		isInOtherRow := func(u use) bool { return u.field == origin.field && u.row != origin.row }
 		if id.field != "" || slices.ContainsFunc(uses[id], isInOtherRow) {
 			isShared[origin.field] = true
@@ -175,9 +177,10 @@ func misplacedIDs(want, got Snapshot) []Difference {
 	return nil
 }
 
-// hashIDs returns a copy of snap in which the number of each ID's placeholder is a hash that does
-// not depend on how the IDs were numbered. The hash covers the entries that are at most depth
-// shared IDs away from the ID. If depth is 0, it covers only the row that generated the ID.
+// hashIDs returns a copy of snap in which the number in each ID's placeholder, such as the 2 in
+// <new orders.id#2>, is a hash that does not depend on how the IDs were numbered. The hash covers
+// the rows and messages that are at most depth shared IDs away from the ID. If depth is 0, it
+// covers only the row that generated the ID.
 func hashIDs(snap Snapshot, depth int) Snapshot {
 	hashed := withoutNumbers(snap)
 	for range max(1, depth) {
@@ -197,10 +200,10 @@ func hashIDs(snap Snapshot, depth int) Snapshot {
 	return hashed
 }
 
-// describeMisplaced pairs the missing and extra entries that are equal apart from the numbers of
-// their ID placeholders, and returns a difference for each field in which a pair differs. It
-// reports a field that generates an ID, such as "orders.id", only if no field that refers to an ID
-// differs.
+// describeMisplaced pairs the missing and extra rows or messages that are equal apart from which
+// generated IDs they hold, such as <new orders.id#1> or <new orders.id#2>, and returns a difference
+// for each field in which a pair differs. It reports a field that generates an ID, such as
+// "orders.id", only if no field that refers to an ID differs.
 func describeMisplaced(missing, extra Snapshot) []Difference {
 	byOrigin := map[bool][]Difference{}
 	bare := withoutNumbers(extra)

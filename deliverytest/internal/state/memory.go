@@ -12,10 +12,10 @@ import (
 // out, because the value's struct has no exported fields.
 const unexportedField = "(unexported)"
 
-// Parts returns the snapshot entries for a service's in-memory state, under the given source. There
-// is one entry for each key or element of the state's JSON, and one for each value in a struct
-// without exported fields. A map key is stored as the value of a field called "key", so that a
-// generated key can be replaced by a placeholder.
+// Parts converts a service's in-memory state to entries of the run's final state, listed under the
+// name source, such as "state:cache". There is one entry for each key or element of the state's
+// JSON, and one for each value in a struct without exported fields. A map key is stored as the
+// value of a field called "key", so that a generated key can be replaced by a placeholder.
 func Parts(source string, state any) (parts Snapshot, err error) {
 	encoded, err := json.Marshal(state)
 	if err != nil {

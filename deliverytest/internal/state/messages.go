@@ -14,7 +14,7 @@ import (
 
 // duplicatesIn returns the indices of the messages and HTTP calls in rows that repeat an earlier
 // one. A message with a newly generated ID is not a duplicate, but a message that differs only by a
-// later reading of the clock is.
+// later timestamp is.
 func duplicatesIn(rows []splitEntry) (indices []int) {
 	seen := map[entryKey]bool{}
 	for i, r := range rows {
@@ -124,9 +124,9 @@ func (ph *Placeholders) Reordered(want, got Snapshot) []Difference {
 	return ph.reordered(want.unfolded(), got.unfolded(), ph.isSameEntity)
 }
 
-// reordered implements [Placeholders.Reordered], with isSameEntity deciding whether two messages
-// must stay in order. It skips a message that does not occur exactly once in want, and topics that
-// were passed to [Placeholders.Unorder].
+// reordered returns a difference for each topic on which got has messages in another order than
+// want, with isSameEntity deciding whether two messages must stay in order. It skips a message that
+// does not occur exactly once in want, and topics that were passed to [Placeholders.Unorder].
 func (ph *Placeholders) reordered(want, got Snapshot, isSameEntity func(a, b Row) bool) (list []Difference) {
 	a, b := ph.split(want), ph.split(got)
 	matchTimes(a, b)

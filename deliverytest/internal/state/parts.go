@@ -33,7 +33,7 @@ var (
 )
 
 // A partKind says whether a piece of a value is compared exactly or is replaced by a placeholder.
-// The kinds from clockTime on differ between runs, and get placeholders.
+// The kinds from clockTime on differ between runs, and get placeholders such as <now>.
 type partKind int
 
 const (
@@ -45,7 +45,7 @@ const (
 	// fixedTime is a time that does not depend on when the run takes place.
 	fixedTime
 
-	// clockTime is a time that is computed from the clock, such as now or 30 days from now.
+	// clockTime is a time that is computed from the current time, such as now or 30 days from now.
 	clockTime
 	// generated is a generated ID, or any other text that differs between fault-free runs.
 	generated
@@ -69,9 +69,11 @@ type part struct {
 	// snapshot, and does not only occur inside longer texts.
 	hasOrigin bool
 
-	// timestamp is the parsed time, if the part is a time.
+	// timestamp holds the parsed instant, precision and format of this piece of a value, if it is a
+	// time.
 	timestamp
-	// offsets is the range of offsets that a time can have from the clock of its run.
+	// offsets is, for a timestamp, how far it lies after the moment at which the service computed
+	// it, such as 30 days. It is a range, because that moment may be anywhere within the run.
 	offsets interval
 	// shifts lists each amount by which the test may have shifted this time into the past to
 	// simulate waiting, starting with 0. It is nil once the actual shift is known.
@@ -84,18 +86,18 @@ type part struct {
 // isTime reports whether p is a time, either fixed or computed from the clock.
 func (p *part) isTime() bool { return p.kind == fixedTime || p.kind == clockTime }
 
-// A splitEntry is an [Entry] whose values have been split into parts, such as IDs, times and plain
-// text.
+// A splitEntry is a table row, message or HTTP call (an [Entry]) whose values have been split into
+// parts, such as IDs, times and plain text.
 type splitEntry struct {
-	// Entry is the entry with its original values.
+	// Entry is the table row, message or HTTP call as it was read, before its values were split.
 	Entry
-	// parts maps a field's name to the parts of its value. A field that is only plain text is
-	// absent.
+	// parts maps a field's name to the pieces of its value, such as IDs, times and the text between
+	// them. A field that is only plain text is absent.
 	parts map[string][]part
 }
 
-// each calls f for each part of each value of r. The argument field joins the entry's source and
-// the field's name, as in "orders.id".
+// each calls f for each piece, such as an ID or a time, of each value of r. The argument field
+// joins the name of r's table or topic and the field's name, as in "orders.id".
 func (r splitEntry) each(f func(field string, p *part)) {
 	for name, parts := range r.parts {
 		for i := range parts {
@@ -104,9 +106,9 @@ func (r splitEntry) each(f func(field string, p *part)) {
 	}
 }
 
-// render joins the parts of each value in rows again, and returns the resulting snapshot. Each part
-// is replaced by the result of placeholderOf, unless that result is empty. A number that gets a
-// placeholder becomes a JSON string.
+// render joins the parts (IDs, times and plain text) of each value in rows again, and returns the
+// resulting snapshot. Each part is replaced by the result of placeholderOf, unless that result is
+// empty. A number that gets a placeholder becomes a JSON string.
 func render(rows []splitEntry, placeholderOf func(*part) string) (snap Snapshot) {
 	for _, row := range rows {
 		snap = append(snap, Snapshot{row.Entry}.rewrite(func(e Entry, name string) string {
@@ -126,11 +128,13 @@ func render(rows []splitEntry, placeholderOf func(*part) string) (snap Snapshot)
 	return snap
 }
 
-// ownPlaceholder returns the placeholder that is stored in p. It is the usual argument of [render].
+// ownPlaceholder returns the text, such as "<now>", that replaces p in comparisons, or "" if p is
+// compared exactly. It is the usual argument of [render].
 func ownPlaceholder(p *part) string { return p.placeholder }
 
-// split splits each value in snap into parts, and gives each generated ID its placeholder. It drops
-// the message headers that are not known to be the same in every fault-free run.
+// split splits each value in snap into IDs, times and plain text, and gives each generated ID its
+// placeholder, such as <new orders.id>. It drops the message headers that are not known to be the
+// same in every fault-free run.
 func (ph *Placeholders) split(snap Snapshot) []splitEntry {
 	ph.mu.RLock()
 	defer ph.mu.RUnlock()
@@ -159,8 +163,8 @@ func (ph *Placeholders) splitLocked(snap Snapshot) (rows []splitEntry) {
 }
 
 // partsOf splits a JSON literal into plain text, IDs, times and amounts, according to what ph has
-// learned about the literal's field. The clock c belongs to the run that produced the literal. The
-// caller must hold ph.mu.
+// learned about the literal's field. c holds the start and end times of the run that produced the
+// literal. The caller must hold ph.mu.
 func (ph *Placeholders) partsOf(field, literal string, c Clock) (parts []part) {
 	f := ph.fields[field]
 	text := unquote(literal)
@@ -216,8 +220,8 @@ func withPlain(parts []part, text string) []part {
 
 // splitTokens splits text, which is the content of a field's JSON literal, into UUIDs, times, and
 // the plain text between them. The flag varies says that the field holds generated text. A number
-// that only looks like a time then stays plain text, unless it follows the clock or is the same in
-// all fault-free runs.
+// that only looks like a time then stays plain text, unless it is computed from the current time or
+// is the same in all fault-free runs.
 func (ph *Placeholders) splitTokens(field, literal, text string, c Clock, varies bool) []part {
 	if !strings.ContainsAny(text, "0123456789") {
 		return withPlain(nil, text)
@@ -236,7 +240,7 @@ func (ph *Placeholders) splitTokens(field, literal, text string, c Clock, varies
 		p := ph.timePart(field, token, at, max(ph.seen[fieldText{field, token}], ph.seen[fieldText{field, literal}]), c)
 		switch isNamed := words.EntityID.MatchString(field) || token != text && !strings.Contains(text, " "); {
 		case p.kind == clockTime && at.form != "" && at.form != "s" && isNamed:
-			// The service has made an ID from the clock, such as "ORD-" and the Unix time in
+			// The service has made an ID from the current time, such as "ORD-" and the Unix time in
 			// nanoseconds.
 			return []part{{kind: generated, text: token, timestamp: at}}
 		case varies && at.isNumber && p.kind == fixedTime && !ph.isStable(field, token):
@@ -251,9 +255,9 @@ func isUUID(text string) bool {
 	return len(text) == 36 && text[8] == '-' && uuidPattern.MatchString(text)
 }
 
-// timePart returns the part for a time in a field, and decides whether the time is fixed or was
-// computed from the clock c of its run. The argument at is the parsed form of text, and seen says
-// how many of the fault-free runs had the same text in that field.
+// timePart classifies a time in a field's value as fixed, or as computed from the current time
+// during its run, whose start and end are in c. The argument at is the parsed form of text, and
+// seen says how many of the fault-free runs had the same text in that field.
 func (ph *Placeholders) timePart(field, text string, at timestamp, seen frequency, c Clock) part {
 	p := part{kind: fixedTime, text: text, timestamp: at, offsets: at.offsets(c.Began, c.Ended), shifts: c.shifts()}
 	p.isEarly = seen >= formerly

@@ -41,20 +41,21 @@ type Placeholders struct {
 	// fields says for each field, such as "orders.id", how its values differ between fault-free
 	// runs.
 	fields map[string]fieldProfile
-	// fixed holds the times, in UTC, that no run has taken from its clock, such as a date of birth
-	// in the initial database.
+	// fixed holds the times, in UTC, that do not depend on when a run takes place, such as a date
+	// of birth in the initial database.
 	fixed map[time.Time]bool
 	// unordered holds the topics whose messages have no fixed order.
 	unordered map[string]bool
-	// constants caches the large values in which nothing needs a placeholder. Its keys have the
-	// type fieldText. [Placeholders.Learn] replaces the cache by an empty one.
+	// constants caches the large JSON values that contain nothing that differs between runs, such
+	// as a generated ID. Its keys have the type fieldText. [Placeholders.Learn] replaces the cache
+	// by an empty one.
 	constants *sync.Map
 }
 
 // A fieldText is a value, or a piece of a value, together with the field in which it occurs.
 type fieldText struct {
-	// field is the source and the name of the field, such as "orders.status". It is empty for a
-	// text that has the same meaning in every field, such as a UUID.
+	// field names the table or topic and the field, such as "orders.status". It is empty for a text
+	// that has the same meaning in every field, such as a UUID.
 	field string
 	// text is the whole JSON literal of the field, or a piece of it such as a word.
 	text string
@@ -76,12 +77,13 @@ const (
 
 // A fieldProfile says how the values of one field differ between fault-free runs.
 type fieldProfile struct {
-	// followsClock is true if the field holds times that are computed from the clock.
+	// followsClock is true if the field holds times that are computed from the current time, such
+	// as an expiry date.
 	followsClock bool
 	// varies is true if the field holds generated text, such as a random token.
 	varies bool
 	// isOpaque is true if the field holds binary data that has nothing in common between runs. The
-	// whole value is then replaced by one placeholder.
+	// whole value is then treated as one generated ID.
 	isOpaque bool
 	// amounts holds the ranges within which the field's numbers count as equal, because they differ
 	// slightly between fault-free runs.
@@ -91,12 +93,12 @@ type fieldProfile struct {
 	isStableHeader bool
 }
 
-// An amountRange holds the accepted values of a number that depends slightly on the clock, such as
-// a fee that grows by the second.
+// An amountRange holds the accepted values of a number that depends slightly on the current time,
+// such as a fee that grows by the second.
 type amountRange struct {
-	// lo is the lowest accepted value.
+	// lo is the lowest number that counts as equal to the values of the fault-free runs.
 	lo float64
-	// hi is the highest accepted value.
+	// hi is the highest number that counts as equal to the values of the fault-free runs.
 	hi float64
 }
 
@@ -146,8 +148,8 @@ func (ph *Placeholders) isStable(field, text string) bool {
 	return ph.seen[fieldText{field, text}] == always
 }
 
-// FixedTimes returns the times later than after that no run has taken from its clock, such as the
-// times in the initial database and in the test's messages. Their order is unspecified.
+// FixedTimes returns the times later than after that do not depend on when a run takes place, such
+// as the times in the initial database and in the test's messages. Their order is unspecified.
 func (ph *Placeholders) FixedTimes(after time.Time) (times []time.Time) {
 	ph.mu.RLock()
 	defer ph.mu.RUnlock()
@@ -180,7 +182,7 @@ func (s sample) size() (n int) {
 }
 
 // samplesOf collects the values of each field in the snapshots of one run. The keys of the result
-// join source and field, as in "orders.id".
+// join the names of the table or topic and of the field, as in "orders.id".
 func samplesOf(snapshots []Snapshot) map[string]sample {
 	samples := map[string]sample{}
 	for _, e := range slices.Concat(snapshots...).unfolded() {
@@ -342,10 +344,10 @@ func (ph *Placeholders) hasNewWord(field, literal string, c Clock) bool {
 // string, or a string of up to three digits. A longer string of digits is more likely an ID.
 var numberPattern = regexp.MustCompile(`^(?:-?\d+(?:\.\d+)?|"-?\d+\.\d+"|"\d{1,3}")$`)
 
-// learn updates the profile of a field to explain why literals occur in the field's values a from
-// one fault-free run, but not in its values b from another. Each literal may be binary data, an
-// amount or generated text. A plain word such as "paid" is left unexplained, because it shows a
-// different decision of the service and not a generated ID.
+// learn records in f how a field varies between runs, so as to explain why literals occur in the
+// field's values a from one fault-free run, but not in its values b from another. Each literal may
+// be binary data, an amount or generated text. A plain word such as "paid" is left unexplained,
+// because it shows a different decision of the service and not a generated ID.
 func (f *fieldProfile) learn(literals []string, a, b sample) {
 	var amounts []float64
 	for _, literal := range literals {

@@ -74,9 +74,9 @@ func (rec Recorder) Record(snap Snapshot) *GoldenFile {
 // anyAmount is the placeholder in a golden file for a number that differs slightly between runs.
 const anyAmount = "<varies>"
 
-// collapse puts snap into the canonical form of a golden file. It sorts the entries, leaves out the
-// old version of each updated row, and numbers the placeholders of generated IDs in the sorted
-// order.
+// collapse puts snap into the canonical form of a golden file. It sorts the rows and messages,
+// leaves out the old version of each updated row, and numbers the placeholders of generated IDs in
+// the sorted order.
 func collapse(snap Snapshot) Snapshot {
 	added, removed := subtract(snap, nil)
 	hashes := map[entryKey]string{}
@@ -206,10 +206,10 @@ func (rec Recorder) Diff(f *GoldenFile, snap Snapshot) []Difference {
 	return diff(stored, got, nil)
 }
 
-// translate makes the final state snap, whose run had the given clock, comparable with want, the
-// entries of the golden file f. In got, each value of snap that matches the file is spelled as the
-// file spells it. In both results, UUIDs and dates that may change between executions are replaced
-// by placeholders.
+// translate makes the final state snap, whose run has the start and end times in clock, comparable
+// with want, the rows and messages of the golden file f. In got, each value of snap that matches
+// the file is spelled as the file spells it. In both results, UUIDs and dates that may change
+// between executions are replaced by placeholders.
 func (rec Recorder) translate(f *GoldenFile, want, snap Snapshot, clock Clock) (stored, got Snapshot) {
 	rows := rec.split(snap)
 	byField := samplesOf([]Snapshot{want})

@@ -25,13 +25,17 @@ import (
 	"unicode/utf8"
 )
 
-// These prefixes mark each [Entry] whose Source is not a database table.
+// These prefixes tell the topics, in-memory states and HTTP calls in a run's final state from its
+// database tables; see [Entry.Source].
 const (
-	// TopicPrefix starts the Source of a published message, as in "publish:orders.placed".
+	// TopicPrefix starts the name under which a final state lists the messages of a topic, as in
+	// "publish:orders.placed".
 	TopicPrefix = "publish:"
-	// StatePrefix starts the Source of a part of in-memory state, as in "state:cache".
+	// StatePrefix starts the name under which a final state lists a value that the service keeps in
+	// memory, as in "state:cache".
 	StatePrefix = "state:"
-	// CallPrefix starts the Source of an HTTP call, as in "call:POST mail.test/send".
+	// CallPrefix starts the name under which a final state lists the HTTP calls to an endpoint, as
+	// in "call:POST mail.test/send".
 	CallPrefix = "call:"
 )
 
@@ -44,15 +48,17 @@ type Row map[string]string
 // An Entry is one effect of a run: a table row that was added or removed, a published message, an
 // HTTP call, or a part of in-memory state.
 type Entry struct {
-	// Source says where the entry is from. It is the name of a table, or a name that starts with
-	// [TopicPrefix], [CallPrefix] or [StatePrefix].
+	// Source names the table of a row, such as "orders". For a message, an HTTP call or in-memory
+	// state, it is a name such as "publish:orders.placed", which starts with [TopicPrefix],
+	// [CallPrefix] or [StatePrefix].
 	Source string
 	// Row holds the fields of the table row, message, call or state.
 	Row Row
 	// IsRemoved is true for a table row that existed at the start of the run and no longer exists.
 	// An update shows as one removed row and one added row.
 	IsRemoved bool
-	// Clock says when the entry's run began, and when the entry was read.
+	// Clock says when the run that produced this row or message began, and when the row or message
+	// was read.
 	Clock Clock
 }
 
@@ -64,8 +70,8 @@ type Snapshot []Entry
 // the table's rows, each as a JSON object.
 type Seed map[string][]string
 
-// Changes compares the current rows of all tables with the seed s, and returns an entry for each
-// row that was added or removed. It decodes the JSON of only the rows that differ.
+// Changes compares the current rows of all tables with the initial rows s, and returns an entry for
+// each row that was added or removed. It decodes the JSON of only the rows that differ.
 func (s Seed) Changes(tables map[string][]string) (changes Snapshot) {
 	compare := func(table string) {
 		// Most rows are unchanged and still in the seed's order, so they need not be counted.
@@ -171,7 +177,8 @@ type rowForm struct {
 	// isTable is true if the top-level fields of the JSON are the columns of a table. The Row then
 	// does not record whether a column stores its JSON document as text or as bytes.
 	isTable bool
-	// folds is true if a large object or array may stay one literal instead of being flattened.
+	// folds is true if a large object or array may be stored as one field that holds its JSON,
+	// instead of one field for each element.
 	folds bool
 }
 
@@ -309,7 +316,8 @@ func (r Row) String() string {
 	return "{" + strings.Join(append(fields, headers...), ", ") + "}"
 }
 
-// At returns a copy of snap in which the Clock of each entry is c.
+// At returns a copy of snap in which each row and message is marked with c, the start and end times
+// of its run.
 func (snap Snapshot) At(c Clock) Snapshot {
 	snap = slices.Clone(snap)
 	for i := range snap {

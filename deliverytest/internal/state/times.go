@@ -115,12 +115,15 @@ func parseTimestamp(text string) (m timestamp, ok bool) {
 	return m, err == nil && m.at.Year() > 1900 && m.at.Year() < 2200
 }
 
-// An interval is the range of offsets that a timestamp can have from the clock of its run. It is a
-// range because the moment at which the service read the clock is unknown.
+// An interval says how far a timestamp lies after the moment at which the service computed it, such
+// as about 30 days for an expiry date. It is a range because the moment at which the service read
+// the clock is unknown.
 type interval struct {
-	// lo is the smallest possible offset. A negative offset lies in the past.
+	// lo is the smallest possible offset of a timestamp from the moment at which it was computed. A
+	// negative offset lies in the past.
 	lo time.Duration
-	// hi is the largest possible offset. A negative offset lies in the past.
+	// hi is the largest possible offset of a timestamp from the moment at which it was computed. A
+	// negative offset lies in the past.
 	hi time.Duration
 }
 
@@ -184,8 +187,9 @@ func offsetOf(placeholder string) (offset time.Duration, form string, ok bool) {
 	return time.Duration(n) * units[m[2]], m[3], true
 }
 
-// matchTimes sets the placeholder of each time in want and got that was computed from the clock.
-// Times in the same field get the same placeholder if their ranges of possible offsets overlap.
+// matchTimes gives each time in want and got that was computed from the current time a placeholder,
+// such as <now+30d>, by which it is compared. Times in the same field get the same placeholder if
+// their ranges of possible offsets overlap.
 func matchTimes(want, got []splitEntry) {
 	sides := map[string]*[2][]*part{}
 	for side, rows := range [][]splitEntry{want, got} {

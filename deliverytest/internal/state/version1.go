@@ -7,7 +7,7 @@ import (
 )
 
 // asVersion1 returns the final state snap with the placeholders that golden files of version 1 use,
-// so that it can be compared with want, the entries of such a file.
+// so that it can be compared with want, the rows and messages in such a file.
 //
 // Version 1 has <time> for each time since 2026. It has <UUID> for each UUID that the test
 // supplies, unless the UUID is in a message or is the ID of an initial row. If a part of a value is
@@ -26,7 +26,8 @@ func (rec Recorder) asVersion1(want, snap Snapshot) Snapshot {
 	var rows []splitEntry
 	isEncoding := func(_, field string) bool { return strings.HasSuffix(field, encodingField) }
 	for _, row := range rec.split(snap.Without(isEncoding)) {
-		// Version 1 has neither the unexported values of a state nor the key-value buckets of NATS.
+		// A golden file of version 1 has neither the unexported fields of in-memory state nor the
+		// key-value buckets of NATS.
 		if row.Row[unexportedField] == "" && !strings.HasPrefix(row.Source, StatePrefix+"$") {
 			rows = append(rows, row)
 		}
@@ -69,8 +70,8 @@ func (rec Recorder) asVersion1(want, snap Snapshot) Snapshot {
 // the field's value in the current run. If no placeholder in s fits, the result is literal.
 func wholePlaceholder(s sample, literal string, parts []part) string {
 	for _, p := range parts {
-		// A whole UUID has the same placeholder in both versions, so no other placeholder may match
-		// it.
+		// A whole UUID has the same placeholder in both versions of the golden file's format, so no
+		// other placeholder may match it.
 		isID := p.kind == generated && p.isWhole && isUUID(p.text)
 		for _, stored := range sortedKeys(s) {
 			isTime := stored == `"<time>"` && p.kind == generated && p.isWhole &&

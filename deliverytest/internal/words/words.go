@@ -55,9 +55,11 @@ var Outbox = define(list{
 })
 
 // LastUse matches the name of a time column that only records when a row was last used, such as
-// "last_seen_at". If a scenario fails for such a column, the report suggests Ignore, not Accept.
+// "last_seen_at". If a scenario fails for such a column, the report suggests leaving the column out
+// with Service.Ignore, rather than tolerating the failure with Service.Accept.
 //
-// A wrong match or a miss changes the advice and the grouping of failures, but never a verdict.
+// A wrong match or a miss changes the advice and the grouping of failures, but never whether a test
+// passes.
 var LastUse = define(list{
 	pattern: `(?i)last|seen|used|access|activ|heartbeat|touch|updated|visit|ping`,
 
