@@ -108,6 +108,13 @@ func TestCrashes(t *testing.T) {
 			fails: []string{"crash: missing publish:credited"},
 		},
 		{
+			name: "a request comes again if its response is lost in a crash", only: "crash at acknowledgement",
+			service: service{isServer: true, main: func(a *app) {
+				a.serve(func(a *app, e event) error { return addCents(a.db, e) })
+			}},
+			fails: []string{"crash: accounts.cents too high"},
+		},
+		{
 			name: "an acceptance covers no other fault", service: service{handle: recordsFirst}, only: "crash|failure",
 			accept: []string{"failure at UPDATE accounts"}, fails: []string{"crash: accounts.cents too low"},
 		},

@@ -42,7 +42,10 @@ func TestProductionFaults(t *testing.T) {
 			} else {
 				startRelay()
 			}
-			a.serve(storeEvent)
+			a.serve(func(a *app, e event) error {
+				a.sleep(500 * time.Millisecond) // the start must wait for a slow request too
+				return storeEvent(a, e)
+			})
 		}}
 	}
 	// inBatches returns a consumer that settles all waiting messages with the one error that store returns.
@@ -113,6 +116,11 @@ func TestProductionFaults(t *testing.T) {
 		{
 			name: "a relay deletes the rows behind a failure", service: service{handle: storeEvent, relay: clearsAfterAny}, method: plan.Requests, messages: 2, only: "backlog",
 			fails: []string{"failure: missing publish:credited"},
+		},
+		{
+			name: "the relay of a program deletes the rows behind a failure", method: plan.Requests, messages: 2, only: "backlog/failure",
+			service: server(storeEvent, 200*time.Millisecond, clearsAfterAny),
+			fails:   []string{"failure: missing publish:credited"},
 		},
 		{
 			name: "an order that also differs without a fault", method: plan.Requests, only: "failure at publish",

@@ -173,6 +173,18 @@ func TestRaces(t *testing.T) {
 		},
 		{name: "the relays of two programs wait for a lock", service: server(storeEvent, time.Second, relayWith(forUpdate)), method: plan.Requests, only: "two relays"},
 		{
+			// The second replica must not take the row before the first has been paused with it.
+			name: "the relay of the second program polls more often", method: plan.Requests, only: "two relays at publish",
+			service: service{isServer: true, broker: new(brokerConfig), main: func(a *app) {
+				period := time.Second
+				if a.IsStandby {
+					period /= 10
+				}
+				a.every(period, relayWith(skipLocked))
+				a.serve(storeEvent)
+			}},
+		},
+		{
 			name: "a fixed port leaves out the races", only: "duplicate",
 			service: service{isServer: true, fixedPort: 8080, main: func(a *app) { a.serve(checkThenCredit) }},
 			says:    `fixed port 8080.*left out: "duplicate race"`,
