@@ -41,8 +41,13 @@ func attach(p *deliverytest.Process) (*client, string) {
 	c, _ := attached.(*client)
 	if c != nil {
 		c.joining.Do(func() {
+			shared := host.State("$NATS", func() (any, func() (any, error)) { return c.cluster, nil }).(*cluster)
+			// Serve takes this lock before it reads the two fields. The race detector does not know
+			// that a connection comes only after the process has learned the address.
+			c.mu.Lock()
+			defer c.mu.Unlock()
 			c.host = host
-			c.cluster = host.State("$NATS", func() (any, func() (any, error)) { return c.cluster, nil }).(*cluster)
+			c.cluster = shared
 		})
 	}
 	return c, addr
