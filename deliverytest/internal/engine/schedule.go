@@ -13,9 +13,8 @@ import (
 // This file decides how many runs go in parallel, and executes scenarios before their outcomes are
 // asked for.
 
-// The runs of all tests in a test binary share a capacity, which limits their connections. Those of
-// a function mostly wait for the server, which may have more cores or a slow disk. Those of a
-// program mostly wait for its timers, so that many more can go at once.
+// These constants limit how many runs go in parallel in one test binary, and thereby the number of
+// connections to servers such as the database.
 const (
 	// capacity is the number of slots that the runs of all tests in a test binary share. Each run
 	// takes several slots, which limits the number of connections to the servers.
@@ -39,8 +38,8 @@ type pool struct {
 	// starting is held during each call of a test's Start function. Start may therefore use
 	// environment variables or a global configuration, although runs go in parallel.
 	starting chanMutex
-	// epoch is the time at which the pool was created. Any time that a test has taken from the
-	// clock for its messages is later.
+	// epoch is the time at which the pool was created. A timestamp that a test has put in its
+	// messages by calling time.Now is later than epoch.
 	epoch time.Time
 }
 
@@ -134,7 +133,7 @@ func (t *Test) withRun(from *template, share int, execute func(*run) error) (*ru
 	}
 	err = execute(r)
 	r.close()
-	return r, cmp.Or(r.err(), err) // the problem of a run is the cause of its other errors
+	return r, cmp.Or(r.err(), err) // the error that ended the run early is the cause of err
 }
 
 // executeAhead fills t.executions, and starts the goroutines that execute the scenarios in

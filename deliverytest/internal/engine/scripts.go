@@ -15,7 +15,7 @@ import (
 
 // scripts holds the function that plays the broker or the client for each kind of scenario. A
 // function gets a new run and the indexes in [plan.Scenario.Messages], and delivers the messages.
-// It returns the final states that would be right, and the problem of the run.
+// It returns the final states that would be right, and any error that has ended the run early.
 var scripts = [...]func(r *run, messages []int) ([]state.Snapshot, error){
 	plan.Duplicate:  (*run).duplicate,
 	plan.Race:       (*run).raceHandlers,
@@ -58,7 +58,8 @@ func (r *run) replay(from, to int) error {
 // once more. The run ends with a problem if a message keeps failing. want lists the right states
 // afterwards, or is nil if they are not known.
 func (r *run) deliver(want []state.Snapshot, queue ...int) error {
-	// A message gets this many deliveries in a row while no other message succeeds.
+	// The run gives up after a message has failed maxDeliveries times in a row while no other
+	// message has succeeded.
 	const maxDeliveries = 5
 	wasDeadLetter := map[int]bool{}
 	for failedRounds := 0; len(queue) > 0; {
@@ -97,7 +98,8 @@ func (r *run) deliver(want []state.Snapshot, queue ...int) error {
 				"If the service's consume loop acknowledges after this error, the test's Handler must return nil for it",
 				r.Method.NameOf(queue[0]), lastHandlerErr))
 		case failedRounds == maxDeliveries-1:
-			// The handler may be waiting for the lease of an earlier delivery to end.
+			// An earlier delivery may have stored a lease that still blocks the handler. Make the
+			// lease expire before the last attempt.
 			err = r.shiftTimes(aDay)
 		case failedRounds > 1:
 			err = r.shiftTimes(anHour)
@@ -147,8 +149,8 @@ func (r *run) raceHandlers(messages []int) ([]state.Snapshot, error) {
 	if err := r.replay(0, min(a, b)); err != nil {
 		return nil, err
 	}
-	// If message a comes ahead of its predecessor, it may take another path than in the fault-free
-	// run, and never reach the pause. That is no error.
+	// If a > b, message a comes out of order. Its handler may then never make the statement or call
+	// at which the race was to pause it. That is no error.
 	handlerErrs, err := r.system.race(handling(a), handling(b), a > b)
 	if err != nil {
 		return nil, err
@@ -160,8 +162,8 @@ func (r *run) raceHandlers(messages []int) ([]state.Snapshot, error) {
 	var again []int
 	for i, message := range messages {
 		if handlerErrs[i] != nil || isDeadLetter {
-			// The loser of a race may fail. If there is a dead letter, it may be either message, so
-			// both come again.
+			// A handler may fail because it has lost the race, so its message is delivered again. A
+			// dead letter could be either of the two messages, so then both are.
 			again = append(again, message)
 		}
 	}
@@ -215,7 +217,8 @@ func (r *run) nextMessageDuringHang(messages []int) ([]state.Snapshot, error) {
 	}
 	want := r.faultFree.after(i + 1)
 	if handlerErr != nil {
-		// The next request may have failed because it gave up waiting for the operation that hangs.
+		// The request for message i+1 may have timed out behind the statement or call that hangs,
+		// so a final state with only the effects up to message i is right too.
 		want = append(want, r.faultFree.after(i)...)
 	}
 	if isDeadLetter, err := r.conclude(i, want); err != nil || !isDeadLetter {
@@ -248,7 +251,8 @@ func (r *run) reorder(messages []int) ([]state.Snapshot, error) {
 	want := r.faultFree.after(newest)
 	err := r.deliver(nil, messages...)
 	if err == nil && r.system.awaited(want) != nil {
-		// A program may have stored an early message, to try it again later.
+		// A program may have stored a message that came before its predecessor, to handle it later.
+		// Wait for the program to do that.
 		err = r.system.settle(newest, want)
 	}
 	return want, err

@@ -19,12 +19,12 @@ import (
 // idle.
 
 // buildBacklog lets the given messages wait in the broker while the program is down, as during a
-// deployment. If isMalformed is true, the first message gets a malformed body. buildBacklog returns
-// the record of the waiting messages, which the next process takes over.
+// deployment. If isMalformed is true, the first message gets a malformed body. The caller passes
+// the result to r.system.perform, which starts a process that consumes the waiting messages.
 //
 // A process must have subscribed first, or the broker would not keep the messages. buildBacklog
-// therefore starts a process, lets the test's handler only collect the messages, stops the process,
-// and then sends them.
+// therefore starts a process, collects the messages that the test's handler would send, stops the
+// process, and then sends the messages.
 func (r *run) buildBacklog(messages []int, isMalformed bool) (*work, error) {
 	p, err := r.liveProcess(nil)
 	if err != nil {
@@ -45,8 +45,8 @@ func (r *run) buildBacklog(messages []int, isMalformed bool) (*work, error) {
 		return nil
 	})
 	if err == nil && r.lastFault().Kind.Then == fault.Terminate {
-		// The process is stopped with SIGTERM, because its orderly shutdown may delete its
-		// subscription.
+		// Send SIGTERM instead of just killing the process, to expose a program that deletes its
+		// subscription at the broker during an orderly shutdown.
 		r.locked(func() {
 			r.trace.Event(p.name, "gets SIGTERM while it is idle", "")
 			p.terminate()
@@ -63,8 +63,8 @@ func (r *run) buildBacklog(messages []int, isMalformed bool) (*work, error) {
 		if i == 0 && isMalformed {
 			d.Body = d.Malformed()
 		}
-		// If the broker has dropped the subscription with the process, the message is lost, and the
-		// final state shows that.
+		// If the broker has deleted the subscription when the process stopped, the message is lost,
+		// and its effects will be missing from the final state.
 		if _, err := d.Try(d.Body); err != nil {
 			return nil, r.giveUp(judge.Misuse, err.Error())
 		}
@@ -92,7 +92,7 @@ func (r *run) backlog(messages []int) ([]state.Snapshot, error) {
 	if isDeadLetter, err := r.conclude(0, want); err != nil || !isDeadLetter {
 		return want, err
 	}
-	// Either message may be the dead letter, so both are delivered again.
+	// A dead letter has appeared. It could be message 0 or message 1, so both are delivered again.
 	if err := r.deliver(nil, 0, 1); err != nil {
 		return nil, err
 	}
@@ -147,8 +147,8 @@ func (r *run) relayBacklog(messages []int) ([]state.Snapshot, error) {
 		if err != nil {
 			return nil, err
 		} else if handlerErr != nil {
-			// The handler may have failed because it waited for the connection of the relay that is
-			// held back.
+			// The scenario blocks the outbox relay, which may hold a connection that the handler
+			// needed. The state from before this message is therefore right too.
 			want = append(want, r.faultFree.snapshots[i])
 			break
 		}
@@ -166,9 +166,10 @@ func (r *run) relayBacklog(messages []int) ([]state.Snapshot, error) {
 	return want, err
 }
 
-// firstRequest runs the scenario that sends a server its first request as soon as its port is open,
-// on a database that only the test's Setup function has filled. That database has other generated
-// values than the fault-free run, so the scenario only checks that no outgoing message is missing.
+// firstRequest runs the scenario that sends the program its first request as soon as its port is
+// open, on a database that only the test's Setup function has filled. Generated values, such as
+// IDs, then differ from the fault-free run, so the scenario only checks that no outgoing message is
+// missing.
 func (r *run) firstRequest(messages []int) ([]state.Snapshot, error) {
 	if err := r.setUp(); err != nil {
 		return nil, err
@@ -186,20 +187,21 @@ func (r *run) firstRequest(messages []int) ([]state.Snapshot, error) {
 		got, err = r.snapshot()
 	}
 	if handlerErr != nil {
-		// A server may reject requests until it is ready, so any final state is right.
+		// The program may reject requests until it is ready. Accept whatever final state the
+		// rejected request has left.
 		return []state.Snapshot{got}, err
 	}
 	return []state.Snapshot{slices.Concat(got, got.Unsent(want))}, err
 }
 
-// awaitRequest returns the waits that hold back, for a moment, a statement that a server makes as
-// it starts. If the server's port is open by then, the statement also waits until the server has
-// responded to a request. That shows whether the server takes requests before it has finished its
-// setup. The caller holds run.mu.
+// awaitRequest returns the actions that hold back, for a moment, the statement o, which the program
+// makes as it starts. If the program's port is open by then, o also waits until the program has
+// responded to the test's request. That shows whether the program takes requests before it has
+// finished its setup. The caller holds run.mu.
 func (prog *program) awaitRequest(p *Process, o op.Operation) []action {
 	const moment = 100 * time.Millisecond
-	// The limit is for all statements together, since the request may itself need one of the held
-	// statements.
+	// longest limits for how long all statements of the program's start are held back in total,
+	// since the program may be unable to respond to the request until one of them is done.
 	const longest = 3 * idle.ShortPeriod
 	if prog.heldAtStart > longest {
 		return nil
@@ -228,11 +230,12 @@ func (prog *program) awaitRequest(p *Process, o op.Operation) []action {
 	}
 }
 
-// reconnect runs the scenario that restarts the brokers of an idle program, which cuts its
-// connections, and then delivers messages[0].
+// reconnect runs the scenario that restarts the brokers of an idle program, which cuts the
+// program's connections, and then delivers messages[0].
 //
-// A publish that meets the broken connection may give the same wrong result as any failed publish.
-// If the program does not even try to connect again, the run ends with the problem [judge.Stalled].
+// If the program publishes on a cut connection, the final state may be wrong in the same way as
+// after any other failed publish. If the program does not even try to connect again, the run ends
+// with the problem [judge.Stalled].
 func (r *run) reconnect(messages []int) ([]state.Snapshot, error) {
 	var interrupted []*link
 	var overdue time.Time
@@ -246,8 +249,9 @@ func (r *run) reconnect(messages []int) ([]state.Snapshot, error) {
 		}
 		return ""
 	}
-	// A relay that keeps failing on its old connection seems to make progress, so the usual timeout
-	// would not end the run.
+	// Stop waiting when the state is wrong and the program is overdue to connect again. The usual
+	// timeout would not end the run, since the retries of an outbox relay on its cut connection
+	// count as progress.
 	r.isVerdictKnown = func() bool {
 		return lostBroker() != "" && time.Now().After(overdue) && r.differs(r.faultFree.after(messages[0]))
 	}
@@ -268,8 +272,8 @@ func (r *run) reconnect(messages []int) ([]state.Snapshot, error) {
 	case err != nil, !r.differs(want):
 		return want, err
 	default:
-		// The state is wrong. The program gets more time to connect again than any usual backoff
-		// needs.
+		// The final state is wrong. Before the program counts as stalled, give it longer to connect
+		// to its broker again than a typical retry backoff takes.
 		overdue = time.Now().Add(r.watch.Timeout * 3 / 5)
 	}
 	for name := lostBroker(); name != ""; name = lostBroker() {
@@ -313,8 +317,8 @@ func (r *run) afterChange(i int, change func(*link) (string, error)) ([]state.Sn
 	if r.faultFree.Works[i].Delivery != nil {
 		return want, r.deliver(want, i)
 	}
-	// A server may reject requests until it has connected to its broker again, and its client then
-	// repeats them.
+	// The program may reject requests until it has connected to its broker again, so repeat the
+	// request as a client would.
 	for deadline := time.Now().Add(2 * r.watch.Timeout); ; time.Sleep(idle.ShortPeriod) {
 		handlerErr, err := r.system.perform(handling(i))
 		got, err := r.snapshotUnless(err)
@@ -322,7 +326,8 @@ func (r *run) afterChange(i int, change func(*link) (string, error)) ([]state.Sn
 		case err != nil:
 			return nil, err
 		case handlerErr != nil && r.Method == plan.Requests && len(r.differences(none, got)) > 0:
-			// The request has failed, but has had effects. It must then have all of them or none.
+			// The request has failed, but has changed the state. The final state must have either
+			// all effects of a successful request or none.
 			want = slices.Concat(want, none)
 			_, err = r.conclude(i, want)
 			return want, err

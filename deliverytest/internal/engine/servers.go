@@ -28,9 +28,9 @@ type servers struct {
 
 // A serverKey identifies a server of a run.
 //
-// The second process of a race between programs shares only the stores with the first process, and
-// gets its own brokers. The test thereby decides which replica gets a message, as a rebalance or a
-// timeout would, without forcing either on a real broker.
+// When two processes of a program race, they share the databases and Redis, but each has its own
+// brokers. The test can thereby choose which process gets a message, without having to force a
+// rebalance or a timeout on a real broker.
 type serverKey struct {
 	// backend is the kind of server, such as PostgreSQL or Kafka.
 	backend *op.Backend
@@ -250,10 +250,10 @@ func (r *run) shiftTimes(by time.Duration) error {
 	return r.eachStore(func(s op.Store) error { return s.ShiftTimes(by, fixed) })
 }
 
-// mayHoldLongLease reports whether shifting the stored timestamps by a day may remove one of the
-// differences. That is so if the fault has hit the relay, a row in one of the relay's tables is
-// wrong, and no day has passed yet. In any other case the shift would only set off the service's
-// daily jobs. The caller must not hold run.mu.
+// mayHoldLongLease reports whether one of the differences may be due to a stored lease that ends if
+// the timestamps are shifted by a day. That is so if the fault has hit the outbox relay, a row in
+// one of the relay's tables is wrong, and the run has not shifted by a day yet. In any other case
+// the shift would only trigger the service's daily jobs. The caller must not hold run.mu.
 func (r *run) mayHoldLongLease(differences []state.Difference) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()

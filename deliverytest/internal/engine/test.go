@@ -101,8 +101,8 @@ type Test struct {
 	first *run
 	// ended is the time at which the first fault-free run had handled all messages.
 	ended time.Time
-	// comparedAt is the time at which [Test.learn] last began a fault-free run, to compare it with
-	// the first fault-free run.
+	// comparedAt is the time at which [Test.learn] last began an additional fault-free run, which
+	// reveals generated values by differing from the first fault-free run.
 	comparedAt time.Time
 	// outdated points to the fault-free run whose program has worked after it seemed idle, or to
 	// nil. Such late work shows that t.faultFreeRun is incomplete.
@@ -206,7 +206,8 @@ func (t *Test) LearnSetup() error {
 	if err != nil {
 		return err
 	}
-	// After a second, even a timestamp without fractions differs from the first run's.
+	// Start at least a second after the first fault-free run, so that even timestamps in whole
+	// seconds differ between the two runs, and are recognized as generated.
 	time.Sleep(time.Until(t.ended.Add(time.Second)))
 	return t.learn(other)
 }

@@ -31,8 +31,8 @@ const (
 // deliveries records how often and how quickly a consumer requeues its message during an outage.
 // The record begins with the first requeue for which the consumer asks for no delay.
 type deliveries struct {
-	// requeues holds the time of each requeue. The times are adjusted to what they would have been
-	// if the test had not skipped any redelivery delay.
+	// requeues holds the time of each requeue. The test shortens the redelivery delays that a
+	// consumer asks for, so each time is adjusted to what it would have been with the full delays.
 	requeues []time.Time
 	// skipped is the total of the redelivery delays that the consumer asked for and the test
 	// skipped.
@@ -48,8 +48,9 @@ type deliveries struct {
 	maxPerDelivery int
 }
 
-// add records that the consumer has requeued its message at the time now, after the given total
-// number of failed attempts. Delayed requeues are ignored until one has come without a delay.
+// add records that the consumer has requeued its message at the time now. attempts is how often the
+// outage has made the same statement or call fail so far. Requeues that ask for a delay are ignored
+// until the first requeue that asks for none.
 func (d *deliveries) add(r op.Requeue, attempts int, now time.Time) {
 	if r.IsDelayed && d.requeues == nil {
 		return

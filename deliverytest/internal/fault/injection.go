@@ -95,8 +95,9 @@ func (f *Injection) meet(w *op.Work, o op.Operation, attempts int, now time.Time
 	case f.isAt(w, o.ID()):
 		effect = f.inject(w)
 		f.server = o.Server
-		// Only the first failure of an outage ends a database session. A driver repeats a statement
-		// by itself on a dead session, and that would count as an attempt of the service.
+		// End the database session at the first failure of an outage only. A driver repeats a
+		// statement by itself on a dead session, and these repetitions would be mistaken for
+		// retries by the service.
 		if effect.Then == KeepFailing && o.IsStatement() {
 			effect.Before = op.Down
 			effect.Remark = "FAILS, and its session ends"
@@ -173,7 +174,7 @@ func (f *Injection) endIfDue(attempts int) {
 	failures := f.failures.Max()
 	switch {
 	case failures < attempts:
-		// The outage goes on, because a bounded retry may still give up.
+		// The outage goes on, because the service may not have reached its limit of retries yet.
 	case !d.mayBeDropped():
 		// The broker will not drop the message, or has already dropped it.
 		f.Phase = Over

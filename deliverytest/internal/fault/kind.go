@@ -41,8 +41,9 @@ type Kind struct {
 	// MayStall is true if a program that makes no progress after the fault has shown a bug.
 	// After other faults, a timeout only means that the test cannot tell.
 	MayStall bool
-	// IsNoticedLate is true if a client may notice the fault only when its long poll ends. The
-	// program then gets twice as long before the test times out.
+	// IsNoticedLate is true if the program's broker client may notice the fault only when its
+	// pending request for messages times out. The program then gets twice as long before the test
+	// times out.
 	IsNoticedLate bool
 	// SlowsStart is true if the statements that the program under test makes as it starts, such as
 	// migrations, are held back, so that an HTTP request arrives before they are done.
@@ -146,8 +147,8 @@ const (
 	// Continue means that the fault affects only the statement or call at which it is injected, and
 	// the process goes on.
 	Continue FollowUp = iota
-	// KeepFailing starts an outage: later calls to the same server fail too, within the same
-	// delivery of a message or the same activity of the outbox relay.
+	// KeepFailing starts an outage: later calls to the same server fail too, as long as they belong
+	// to the same [op.Work], such as one call of the message handler.
 	KeepFailing
 	// Kill kills the process, after its statement or call has been held back for the time that
 	// [Effect.Hang] says.
@@ -167,7 +168,8 @@ func (e Effect) IsRace() bool { return e.Then == Yield || e.Before == op.Hold }
 // error.
 func (e Effect) IsAmbiguous() bool { return e.After == op.Fail }
 
-// GivesError reports whether the code under test gets an error that it could ignore.
+// GivesError reports whether e makes a statement or call return an error to the service. It is
+// false for a crash or a mere delay.
 func (e Effect) GivesError() bool {
 	switch e.Before {
 	case op.Fail, op.Throttle, op.Down, op.Deadlock:

@@ -122,8 +122,9 @@ var (
 	// FirstStart sends a request to the program under test while the program is still setting up a
 	// new database.
 	FirstStart = &Kind{Name: "first start", Effect: Effect{Remark: "is SLOW, and the port is open"}, SlowsStart: true}
-	// CutConnection restarts the broker under an idle program.
-	// Whether a publish meets the broken connection is left to chance.
+	// CutConnection restarts the broker while the program is idle, which cuts the program's
+	// connections. The test does not control whether the program connects again before its next
+	// publish.
 	CutConnection = &Kind{
 		Name: "cut connection", Effect: Effect{Remark: "the connections are CUT"},
 		Repeats: []*Kind{Failure, NoConfirmation, Crash}, MayStall: true, IsNoticedLate: true,
@@ -140,14 +141,16 @@ var (
 var (
 	// Pause stops a process before a statement or call, while the other process of a race goes on.
 	Pause = &Kind{Effect: Effect{Then: Yield, Remark: "PAUSED before this"}}
-	// Hold stops a write before it commits, while the other process of a race goes on.
+	// Hold keeps an autocommit write from committing, so that a second process of the service can
+	// race with the write.
 	Hold = &Kind{Effect: Effect{Before: op.Hold}}
 	// Delay holds back a statement or call until the next message has come.
 	Delay = &Kind{Effect: Effect{Hang: UntilNextMessage, Remark: "HANGS"}}
 )
 
-// takesEffect reports whether o cannot be rolled back, and has a response. It is false for an HTTP
-// request, whose response gets its own fault, [LostResponse].
+// takesEffect reports whether o can take effect for good although its caller gets an error, as a
+// COMMIT or a confirmed publish can. It is false for an HTTP request, which gets the fault
+// [LostResponse] instead.
 func takesEffect(o op.Operation) bool {
 	switch o.Kind {
 	case op.Commit, op.Wrapped:
@@ -168,8 +171,8 @@ func lacksResponse(o op.Operation) bool { return o.Risk == op.Unconfirmed }
 // canFail reports whether the caller of o can get an error before o has any effect.
 func canFail(o op.Operation) bool { return !lacksResponse(o) && o.Kind != op.HTTPResponse }
 
-// canStartOutage reports whether a scenario lets an outage begin at the statement or call o, which
-// must be able to return an error, and must not be a relay's poll.
+// canStartOutage reports whether an outage may be injected at the statement or call o: o must be
+// able to return an error, and must not be an outbox relay's polling query.
 func canStartOutage(o op.Operation) bool { return holdsWork(o) && canFail(o) }
 
 func mayLoseTx(o op.Operation) bool { return o.MayLoseTx }

@@ -69,8 +69,7 @@ type LateWork struct {
 	// Operation is the publish, statement or HTTP request that the program has made after the test
 	// had declared it idle.
 	op.Operation
-	// Silence is the time from the last activity that the test had waited for until the statement
-	// or call that the program has made when it seemed idle.
+	// Silence is for how long the program had seemed to do nothing before it made the operation.
 	Silence time.Duration
 }
 
@@ -100,7 +99,8 @@ func (l *Learner) recordRequest(t *Tracker, o op.Operation, now time.Time) {
 		return
 	}
 	u := l.shapes[o.Shape]
-	// Find out whether the program still does new things, or only repeats itself.
+	// Find out whether the program still makes statements that it has not made before, or only
+	// repeats earlier statements.
 	switch {
 	case u.role == background:
 		l.isRepeating = true
@@ -135,8 +135,8 @@ func (l *Learner) recordRequest(t *Tracker, o op.Operation, now time.Time) {
 	case t.Phase == Working:
 		u.role = inWork
 	case t.isAfterWork() && (u.role == inWork || state.IsOutbox(o.Name.Target) && !l.HasPoll()):
-		// The program seemed idle, but repeats a statement of its work, or uses an outbox although
-		// no poll is known.
+		// The program seemed idle, but makes a statement that it otherwise makes for a message, or
+		// accesses an outbox table although no polling query is known.
 		l.recordLateWork(o, now)
 	}
 	l.shapes[o.Shape] = u
@@ -225,16 +225,16 @@ func (l *Learner) recordIdle(t *Tracker) {
 	}
 }
 
-// HasSettled reports whether a program has finished initializing: twice [Settling] has passed since
-// the time ready, at which the program became ready, and also since the program's last new
-// statement.
+// HasSettled reports whether a program has finished initializing: twice [Settling] has passed both
+// since the time ready, at which the program became ready, and since the program last made a
+// migration or a statement that it had not made before.
 func (l *Learner) HasSettled(ready, now time.Time) bool {
 	return min(now.Sub(ready), now.Sub(l.lastNewShape)) > 2*Settling
 }
 
-// AdoptPolls reports whether a program that is still starting only repeats its earlier statements.
-// If so, AdoptPolls records the statements that repeat at intervals of at least [Settling] as polls
-// for which each run must wait.
+// AdoptPolls reports whether a program that is still starting has stopped making new statements,
+// and only repeats statements that it has already made. If so, AdoptPolls records the statements
+// that repeat at intervals of at least [Settling] as polls for which each run must wait.
 func (l *Learner) AdoptPolls() bool {
 	for shape, u := range l.shapes {
 		if l.isRepeating && u.count > 1 && u.period >= Settling {
@@ -251,9 +251,10 @@ func (l *Learner) AdoptPolls() bool {
 // show nothing new, because the late work was a publish, or the loop is already known. l.Late must
 // not be nil.
 //
-// If the work came from a loop, the loop's period is at most the age of the program, and the loop
-// will go on polling without finding anything. So the statements in the first window of that length
-// without work are the loop's polls.
+// If the work came from a loop, the loop's period is at most the age of the program, so the result
+// is somewhat longer than that age. The loop will go on polling without finding anything. Once the
+// program does no work for that long, the statements that it has made meanwhile are the loop's
+// polls.
 func (l *Learner) Window(now time.Time) time.Duration {
 	if l.Late.Kind == op.Publish || l.hasSkippedLoop() {
 		return 0
@@ -274,12 +275,12 @@ func (l *Learner) hasSkippedLoop() bool {
 }
 
 // Conclude returns a new [Profile], with which runs also wait for the work that the program has
-// done after it seemed idle. window is the result of [Learner.Window], and since is the time at
-// which the last such window began.
+// done after it seemed idle. The caller has watched the program for the duration window, the result
+// of [Learner.Window], from the time since on.
 //
-// Each statement that the program made in that window becomes a poll for which runs must wait. If
-// no loop explains the late work, the program is taken to work from a timer or queue in memory, and
-// the new profile makes runs wait for a longer silence.
+// Each statement that the program made during that time becomes a poll for which runs must wait. If
+// no background loop explains the late work, the program is taken to work from a timer or queue in
+// memory, and the new profile makes runs wait for a longer silence.
 func (l *Learner) Conclude(window time.Duration, since time.Time) *Profile {
 	hasLoop := window == 0 && l.hasSkippedLoop()
 	for shape, u := range l.shapes {

@@ -59,8 +59,9 @@ type usage struct {
 	// behavior says how the responses to the statement have changed after messages. It tells a
 	// relay's poll from other background queries.
 	behavior behavior
-	// isSlowPoll is true for a background query that a run must wait for however long its period
-	// is, unless another query is known to be the relay's poll.
+	// isSlowPoll is true for a background query that may find work, even if it comes only rarely. A
+	// run waits for the query before it declares the program idle, unless another query is known to
+	// be the outbox relay's poll.
 	isSlowPoll bool
 	// unchangedCount is how many times in a row the statement has got the same response again,
 	// without any effect, after the current message was acknowledged.
@@ -225,7 +226,7 @@ func (p *Profile) polls() (shapes []string) {
 	for shape, u := range p.shapes {
 		switch {
 		case u.role != background:
-			// Only background queries are waited for.
+			// The statement is not a background query, so it is left out.
 		case u.mayFindWork():
 			shapes = append(shapes, shape)
 		case u.isFrequent() && u.name.Verb == "DELETE":
@@ -233,8 +234,8 @@ func (p *Profile) polls() (shapes []string) {
 			// cleanup happened to have run.
 			shapes = append(shapes, shape)
 		case hasRelay:
-			// The relay's poll is known, so the other background queries are health checks, or
-			// belong to the same round as that poll.
+			// The outbox relay's poll is known, so this query need not be waited for: it is a
+			// health check, or runs in the same iteration of the relay's loop as the poll.
 		case u.isSlowPoll, u.readsOutbox(), u.isFrequent():
 			// The query has found no work so far, but may find some after a fault.
 			shapes = append(shapes, shape)
