@@ -110,9 +110,9 @@ func (c *client) send(m Message, body string) error {
 	return nil
 }
 
-// Unacknowledged implements [op.Consumer]. It checks that the process has committed or read each
-// topic to its end, which covers the test's messages and the messages that the service sends to
-// itself.
+// Unacknowledged implements [op.Consumer]. It returns what the process still has to do, such as
+// "commit its offset in the topic orders", or "" if the process has committed or read each topic to
+// its end. This covers both the test's messages and the messages that the service sends to itself.
 func (c *client) Unacknowledged() (string, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -125,7 +125,8 @@ func (c *client) Unacknowledged() (string, error) {
 			hasGroup = hasGroup || s.topic == topic
 		}
 		offset, reads := c.fetched[topic]
-		// A restarted process must fetch the topic again, to show that nothing is left to read.
+		// isAway is true if the process has not yet fetched a topic that the test sends to. Even
+		// after a restart, the process must fetch the topic to show that nothing is left to read.
 		isAway := !reads && c.hasTestMessage[topic]
 		// A consumer without a group commits nothing, so only its fetches show its progress.
 		isBehind := reads && !hasGroup && offset < c.ends[topic]

@@ -30,12 +30,13 @@ func (c *client) join(x *exchange, request *kmsg.JoinGroupRequest) ([]byte, erro
 	var topics []string
 	for _, protocol := range request.Protocols {
 		var metadata kmsg.ConsumerMemberMetadata
-		// The error is ignored. The topics come first in the metadata, and each client library has
-		// its own variant of the remaining fields.
+		// Decode which topics the consumer subscribes to. The error is ignored, because the topics
+		// are encoded first, and each client library has its own variant of the fields after them.
 		metadata.ReadFrom(protocol.Metadata)
 		topics = append(topics, metadata.Topics...)
 	}
-	c.createTopics(topics) // If this fails, the broker tells the client which topic is missing.
+	// The error is ignored, because the broker tells the client if a topic could not be created.
+	c.createTopics(topics)
 	c.mu.Lock()
 	delete(c.rebalancing, request.Group)
 	for _, topic := range topics {
@@ -58,16 +59,16 @@ func (c *client) join(x *exchange, request *kmsg.JoinGroupRequest) ([]byte, erro
 	return x.forward()
 }
 
-// assignMemberID gets the member ID for a consumer that joins a group for the first time. If the
-// client must repeat its request with the ID, as from version 4 of JoinGroup on, assignMemberID
-// returns the response for the client. Otherwise it puts the ID into request and returns nil, and
-// the caller goes on with the join.
+// assignMemberID gets the member ID for a consumer that joins a group for the first time. From
+// version 4 of JoinGroup on, the client must repeat its request with the ID, so assignMemberID
+// returns the response that tells the client the ID. For an older version, it puts the ID into
+// request and returns nil, and the caller goes on with the join.
 //
 // A join waits for the group's other members, and the process may end during the wait.
-// [client.Leave] must then know the member ID, or the group would wait for the member's timeouts.
-// If two of the timeouts end at once, kfake removes the member twice, and rejects all later
-// members. Before version 4, the ID comes only at the end of the join, so the proxy asks for the ID
-// with a request of version 4.
+// [client.Leave] must then know the member ID to remove the member, or the group would wait until
+// the member times out. kfake runs several timers for a member, and if two expire at once, it
+// removes the member twice and rejects all later members. Before version 4, the ID comes only at
+// the end of the join, so the proxy asks for the ID with a request of version 4.
 func (c *client) assignMemberID(x *exchange, request *kmsg.JoinGroupRequest) ([]byte, error) {
 	const asksForID = 4
 	if request.Version >= asksForID {
@@ -84,7 +85,8 @@ func (c *client) assignMemberID(x *exchange, request *kmsg.JoinGroupRequest) ([]
 	}
 	probe := &exchange{ctx: x.ctx, request: &newer, header: slices.Clone(x.header), server: x.server}
 	binary.BigEndian.PutUint16(probe.header[2:], asksForID)
-	// If the response has an error instead of an ID, the real join gets the same error.
+	// Copy the assigned member ID into the client's request. If kfake responds with an error
+	// instead, the client's request gets the same error when it is forwarded.
 	_, err := forwardAndEdit(probe, func(r *kmsg.JoinGroupResponse) { request.MemberID = r.MemberID })
 	return nil, err
 }
@@ -99,9 +101,9 @@ func (c *client) Rebalance() {
 	}
 }
 
-// heartbeat forwards a group member's heartbeat. During an injected rebalance, heartbeat adds the
-// error REBALANCE_IN_PROGRESS to the response. The member then joins again, which causes a real
-// rebalance in kfake.
+// heartbeat forwards a group member's heartbeat. If [client.Rebalance] has asked the process to
+// join the group again, heartbeat adds the error REBALANCE_IN_PROGRESS to the response. The member
+// then joins again, which causes a real rebalance in kfake.
 func (c *client) heartbeat(x *exchange, request *kmsg.HeartbeatRequest) ([]byte, error) {
 	return forwardAndEdit(x, func(r *kmsg.HeartbeatResponse) {
 		c.mu.Lock()
@@ -130,9 +132,10 @@ func startAtFirst(r *kmsg.OffsetFetchResponse) {
 	}
 }
 
-// commit forwards an OffsetCommit request, and records the committed offsets. If the request moves
-// an offset past a message, commit first asks the test engine whether this acknowledgement may
-// reach the broker: once for all topics with messages from the test, and once for each other topic.
+// commit forwards an OffsetCommit request, and records the committed offsets. Advancing an offset
+// acknowledges messages, so commit first asks the test engine whether to inject a fault. The topics
+// to which the test sends messages count as one acknowledgement together, and each other topic
+// counts as a separate acknowledgement.
 func (c *client) commit(x *exchange, request *kmsg.OffsetCommitRequest) ([]byte, error) {
 	offsets := map[string]int64{}
 	var own []string

@@ -18,8 +18,8 @@ import (
 // still checks the sequence numbers of an idempotent producer, and the real topic holds only the
 // test's messages.
 
-// twinPrefix starts the name of each twin topic. A twin is a hidden topic that gets the service's
-// records in place of a topic that the test option StopAt withholds from consumers.
+// twinPrefix starts the name of each twin topic. If a topic is listed in the test option StopAt,
+// the service's records for that topic go to a hidden twin instead, so that no consumer gets them.
 const twinPrefix = "deliverytest_stopped_"
 
 // isTwin reports whether t is a hidden topic that holds the records which the test option StopAt

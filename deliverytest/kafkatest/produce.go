@@ -46,8 +46,9 @@ func (c *client) produce(x *exchange, request *kmsg.ProduceRequest) ([]byte, err
 		return nil, err
 	}
 	acks := request.Acks
-	// With acks=1, only the partition's leader has the record when the client gets the
-	// confirmation.
+	// risk tells the test engine how a record could be lost. With acks=0, the client waits for no
+	// confirmation. With acks=1, the confirmation comes when only the partition's leader has the
+	// record.
 	risk := map[int16]op.Risk{0: op.Unconfirmed, 1: op.Transient}[acks]
 	verdict := op.Pass
 	var asked []*publish
@@ -63,7 +64,9 @@ func (c *client) produce(x *exchange, request *kmsg.ProduceRequest) ([]byte, err
 	var response []byte
 	switch verdict {
 	case op.Pass:
-		if acks == 0 { // The proxy needs a confirmation to learn when the record is stored.
+		if acks == 0 {
+			// With acks=0, kfake would not respond, and the proxy would not learn when the record
+			// is stored.
 			request.Acks = 1
 		}
 		response, err = c.store(x, request, publishes)
@@ -146,8 +149,9 @@ func (c *client) noteStored(response *kmsg.ProduceResponse, publishes []*publish
 				if p.Topic != topic || partition.ErrorCode != 0 {
 					continue
 				}
-				// When an idempotent producer retries a request, kfake stores nothing, and returns
-				// the offsets of the first attempt.
+				// Count the record as stored only if its offset is new. When an idempotent producer
+				// retries a request, kfake stores nothing, and returns the offsets of the first
+				// attempt.
 				if at := (position{topic, offset}); !c.isStored[at] {
 					p.outcome = op.Stored
 					c.isStored[at] = true

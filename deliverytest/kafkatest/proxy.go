@@ -93,7 +93,8 @@ func (x *exchange) decode(frame []byte) error {
 		return err
 	}
 	if x.request.Key() == kmsg.ApiVersions.Int16() {
-		// A client may try a version that kmsg does not know, so the frame is forwarded as it is.
+		// A client may try a version of ApiVersions that kmsg cannot decode. Treat the whole frame
+		// as the header, which is forwarded unchanged.
 		x.header = frame
 		return nil
 	}
@@ -184,7 +185,8 @@ func (c *client) respond(x *exchange) ([]byte, error) {
 		return c.commit(x, request)
 	case *kmsg.FetchRequest:
 		c.noteFetch(request)
-		// With a larger minimum, each message would be delayed until the fetch request times out.
+		// Make kfake respond as soon as it has any record. If the client asked for more bytes, each
+		// message would be delayed until the fetch request times out.
 		request.MinBytes = min(request.MinBytes, 1)
 	case *kmsg.MetadataRequest:
 		return c.metadata(x, request)
@@ -243,7 +245,8 @@ func (c *client) metadata(x *exchange, request *kmsg.MetadataRequest) ([]byte, e
 			names = append(names, *t.Topic)
 		}
 	}
-	c.createTopics(names) // If this fails, the response tells the client which topic is missing.
+	// The error is ignored, because the response tells the client if a topic could not be created.
+	c.createTopics(names)
 	return forwardAndEdit(x, func(r *kmsg.MetadataResponse) {
 		for i := range r.Brokers {
 			r.Brokers[i].Host, r.Brokers[i].Port = c.addr.IP.String(), int32(c.addr.Port)

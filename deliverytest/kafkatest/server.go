@@ -156,8 +156,8 @@ func (s *server) createTopics(names []string) error {
 	return nil
 }
 
-// nameOf returns the name of a topic that a request or a response identifies either by name or, in
-// newer versions of the protocol, by ID. The caller must hold s.mu.
+// nameOf returns name, or the name of the topic with the given ID if name is empty. Newer versions
+// of the protocol identify a topic only by its ID. The caller must hold s.mu.
 func (s *server) nameOf(name string, id [16]byte) string {
 	if name == "" {
 		return s.topics[id]

@@ -18,11 +18,13 @@ import (
 // for 100 ms. So all tests take turns under one named lock, and each test looks for its own query
 // in the result, which proves that the result is fresh.
 type census struct {
-	// mu guards the fields below, and is held while the table is read.
+	// mu guards the fields below, and is held while information_schema.innodb_trx is read.
 	mu sync.Mutex
-	// taken is the time just before the latest query that gave a fresh result.
+	// taken is the time just before the latest query of information_schema.innodb_trx that returned
+	// current data, and not old data from the server's cache.
 	taken time.Time
-	// waiting holds the IDs of the sessions that waited for a lock in the latest fresh result.
+	// waiting holds the IDs of the sessions that waited for a lock when
+	// information_schema.innodb_trx last returned current data.
 	waiting []string
 }
 
@@ -31,8 +33,8 @@ type census struct {
 const cacheLife = 105 * time.Millisecond
 
 // showsWait reports whether the session with the given ID waits for a row lock at some moment
-// during the call. It returns false if it gets no fresh data, because another client keeps the
-// server's cache from expiring.
+// during the call, according to information_schema.innodb_trx. It returns false if another client
+// reads that table so often that the server keeps returning an old, cached copy.
 func (c *census) showsWait(db *sql.DB, id sessionID) (_ bool, err error) {
 	asked := time.Now()
 	c.mu.Lock()
@@ -68,8 +70,9 @@ func (c *census) take(db *sql.DB) (err error) {
 	return err
 }
 
-// read queries information_schema.innodb_trx once, and updates c if the result is fresh. conn must
-// have an open transaction, so that a fresh result lists this very query.
+// read queries information_schema.innodb_trx once, and updates c unless the server returns an old,
+// cached copy of that table. A fresh result is recognized by listing read's own query, which the
+// table does only if conn has an open transaction.
 func (c *census) read(conn *sql.Conn) (isFresh bool, err error) {
 	now := time.Now()
 	mark := fmt.Sprintf("/* %d */", now.UnixNano())

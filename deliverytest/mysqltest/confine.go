@@ -19,9 +19,10 @@ import (
 // aliases holds the names by which a service calls its database, such as "shop". The proxy treats
 // each of these names as the name of the run's database.
 type aliases struct {
-	// all lists the names from CREATE DATABASE, from USE and from logins.
+	// all lists the database names that the service has given in CREATE DATABASE, in USE, or when
+	// logging in.
 	all []string
-	// used is the name that the service has given in a USE statement, or "".
+	// used is the database name that the service has given in a USE statement, or "".
 	used string
 }
 
@@ -175,7 +176,9 @@ func (d *database) confineDatabase(p, rest part) error {
 	case verb == "CREATE" && (!isEmpty || len(options) == 0):
 		d.addAlias(name)
 		p.disable()
-	default: // apply the options, since the collation decides which keys count as equal
+	default:
+		// Turn the statement into an ALTER DATABASE of d with the same options, such as COLLATE,
+		// because the collation decides which keys count as equal.
 		d.addAlias(name)
 		p[:len(p)-len(options)].erase()
 		*p[0] = keywords("ALTER DATABASE " + d.name)
@@ -183,9 +186,10 @@ func (d *database) confineDatabase(p, rest part) error {
 	return nil
 }
 
-// confineNames removes the qualifier from each name such as shop.orders in the statement p, if the
-// qualifier stands for the database d. It returns an error if p names another database, unless that
-// is a system database and p does not write to the database mysql.
+// confineNames rewrites each name such as shop.orders in the statement p to orders, if shop is the
+// name or an alias of the database d. It returns an error if p names any other database, except for
+// the server's built-in databases. Only a statement that reads may name the built-in database
+// "mysql".
 func (d *database) confineNames(p part) error {
 	isRead := slices.Contains(readVerbs, p.verb()) && !p.writesItself()
 	for _, i := range p.qualifiers(d.name) {
@@ -200,15 +204,15 @@ func (d *database) confineNames(p part) error {
 }
 
 // qualifiers returns the index of each token in p that names a database before a dot, as shop does
-// in shop.orders. The name own always counts as a database. For any other name, its position in the
-// statement decides whether it is a database or a table, as in orders.id.
+// in shop.orders. A name before a dot can also be a table, as in orders.id, so the name's position
+// in the statement decides. A name that equals the parameter own always counts as a database.
 func (p part) qualifiers(own string) (indexes []int) {
-	// A clause is the state of the scan inside one pair of parentheses.
+	// A clause records what kind of SQL the loop below is reading inside one pair of parentheses.
 	type clause struct {
 		// listsTables is true inside a list of tables, such as the list after FROM.
 		listsTables bool
-		// isFunction is true in the arguments of a function such as EXTRACT, where FROM introduces
-		// a value.
+		// isFunction is true in the arguments of a function such as EXTRACT(YEAR FROM t.created),
+		// where FROM is followed by a value and not by a table.
 		isFunction bool
 	}
 	open := []clause{{}}
@@ -247,7 +251,8 @@ func (p part) qualifiers(own string) (indexes []int) {
 // databases.
 func withOwnLocks(s script, f flavor) string {
 	before, after := "(SHA2(CONCAT(DATABASE(), ':', LOWER(", ")), 256)"
-	if f == mariaDB { // MariaDB's lock names are case-sensitive
+	if f == mariaDB {
+		// Leave out LOWER, because MariaDB's lock names are case-sensitive.
 		before = "(SHA2(CONCAT(DATABASE(), ':', ("
 	}
 	replaced := map[*sqlscan.Token]string{}

@@ -9,9 +9,10 @@ import "fmt"
 // tables generate the same ID.
 const rangeSize = 1000
 
-// spread returns the counters c advanced so that each table generates its IDs in a range of its
-// own, far from small numbers. A generated ID in the final state then shows which table it came
-// from.
+// spread returns a copy of c, which holds the next AUTO_INCREMENT value of each table, with the
+// values raised so that each table generates its IDs in a range of its own, such as from 1001 or
+// from 2001. A generated ID in the final state then differs from ordinary small numbers, and shows
+// which table it came from.
 func (c counters) spread(tables []table) counters {
 	var highest uint64
 	for _, next := range c {
@@ -30,8 +31,9 @@ func (c counters) spread(tables []table) counters {
 	return spread
 }
 
-// lastRange returns the highest ID after which the AUTO_INCREMENT column of t still has room for
-// [rangeSize] values. It returns 0 if the column's type is too small for that.
+// lastRange returns the largest value that the AUTO_INCREMENT column of t can hold, minus
+// [rangeSize]: the last full range of IDs starts after that value. It returns 0 if the column's
+// type is too small for a full range.
 func lastRange(t table) uint64 { return max(t.maxCounter(), rangeSize) - rangeSize }
 
 // OffsetSequences advances each AUTO_INCREMENT counter by half of [rangeSize], so that the run that

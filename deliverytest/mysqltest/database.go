@@ -39,8 +39,8 @@ type database struct {
 	layout *layout
 	// revision counts the requests that may have changed the schema.
 	revision int
-	// touched has a key, in lower case, for each name in a statement that may have written to a
-	// table.
+	// touched is the set of the names, in lower case, of the tables that may have been written to.
+	// It can also hold other names that occur in the same SQL statements, such as column names.
 	touched map[string]bool
 }
 
@@ -56,8 +56,8 @@ func (s *server) create(options string) (*database, error) {
 	return d, nil
 }
 
-// newDatabase returns the state for a new use of the named database, with a new user name. It does
-// not create the database on the server.
+// newDatabase returns a [database] value, with a newly generated user name, for the MySQL database
+// with the given name. It does not create the database on the server.
 func (s *server) newDatabase(name string) *database {
 	return &database{server: s, name: name, user: s.databases.NewName(), touched: map[string]bool{}}
 }

@@ -108,7 +108,8 @@ func (d *database) readLayout() (*layout, error) {
 	} {
 		var err error
 		found[i], err = texts(d.server.admin, query, d.name)
-		if err != nil && !hasCode(err, errUnknownTable) { // MariaDB may lack the system table mysql.proc
+		// Ignore a missing table, because MariaDB may lack mysql.proc, in which it stores routines.
+		if err != nil && !hasCode(err, errUnknownTable) {
 			return nil, err
 		}
 	}

@@ -88,7 +88,8 @@ type activity int
 const (
 	// unlisted means that the status shows no transaction for the session.
 	unlisted activity = iota
-	// running means that the session has a transaction that does not wait for a lock.
+	// running means that the session has an open transaction, and is not waiting for an InnoDB
+	// lock.
 	running
 	// waiting means that the session's transaction waits for an InnoDB lock, such as a row lock.
 	waiting
@@ -115,7 +116,7 @@ func activityIn(status string, id sessionID) activity {
 }
 
 // isInWaitingState reports whether the server's process list shows that the session with the given
-// ID waits for a named lock, a table lock or a metadata lock.
+// ID waits for a table lock, a metadata lock, or a lock requested with GET_LOCK.
 func (s *server) isInWaitingState(id sessionID) (bool, error) {
 	found, err := texts(s.admin, fmt.Sprint("SELECT state FROM information_schema.processlist WHERE id = ", id))
 	return len(found) > 0 && slices.Contains(waitingStates, found[0][0]), err

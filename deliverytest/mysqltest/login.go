@@ -42,8 +42,8 @@ const (
 	// rows, long column flags, local files, ignored spaces, transactions, multiple statements, and
 	// multiple results for queries and for prepared statements.
 	sessionCapabilities capabilities = 1<<1 | 1<<2 | 1<<7 | 1<<8 | 1<<13 | 1<<16 | 1<<17 | 1<<18
-	// loginCapabilities holds the flags that matter only for logging in. It includes bit 0, without
-	// which MariaDB would negotiate its own further capabilities.
+	// loginCapabilities holds the capability flags that matter only for logging in. It includes
+	// CLIENT_MYSQL (bit 0), without which MariaDB would negotiate extensions to MySQL's protocol.
 	loginCapabilities = 1<<0 | canName | canProtocol41 | 1<<15 | 1<<19 | canLongAuthData
 )
 
@@ -58,10 +58,11 @@ type greeting struct {
 	id sessionID
 	// capabilities holds the server's capability flags, limited to the flags that the proxy supports.
 	capabilities capabilities
-	// middle holds the character set and the status, which lie between the two halves of the
-	// capability flags.
+	// middle holds the server's default character set and its status flags. In the packet, these
+	// bytes lie between the two halves of the capability flags.
 	middle []byte
-	// challengeSize is the length of the whole authentication challenge.
+	// challengeSize is the total length of the random authentication challenge, whose two parts are
+	// in head and tail.
 	challengeSize byte
 }
 
@@ -157,7 +158,9 @@ func (s *session) greet(g greeting) (hello, error) {
 		case !ok, h.capabilities&canTLS != 0 && s.client == s.socket:
 			return h, s.refuse("a client does not speak MySQL's protocol without TLS, which is the only supported protocol")
 		case testdb.PrefixOf(h.user) != "" && h.user != x.user:
-			return h, io.EOF // the client belongs to an earlier run that had the same port
+			// The client has the generated user name of an earlier run, whose proxy listened on the
+			// same port.
+			return h, io.EOF
 		case h.user == x.user, h.database == x.name, x.isStandIn.Load():
 			return h, nil
 		default:
@@ -203,12 +206,14 @@ func (s *session) logIn(g greeting, h hello) error {
 type loan struct {
 	// Conn is the proxy's connection to the MySQL server, on which the driver logs in.
 	net.Conn
-	// from yields the greeting that the proxy has already read, and then the server's further bytes.
+	// from is what the MySQL driver reads: the server's greeting, which the proxy has already taken
+	// from Conn, and then the further bytes from Conn.
 	from io.Reader
-	// hello is the client's handshake response. It is set to nil once the driver's first write has
-	// been patched with its flags.
+	// hello is the client's handshake response. [loan.Write] copies its capability flags and
+	// collation into the MySQL driver's handshake response, and then sets hello to nil.
 	hello *hello
-	// isOver is true after the login. The driver's writes, such as its COM_QUIT, are then discarded.
+	// isOver is true once the MySQL driver has logged in. The driver's later writes, such as its
+	// COM_QUIT, are discarded.
 	isOver bool
 }
 
@@ -231,8 +236,9 @@ func init() {
 
 func (l *loan) Read(b []byte) (int, error) { return l.from.Read(b) }
 
-// Write sends the driver's bytes to the server. In the first write, which is the driver's handshake
-// response, it substitutes the client's session capabilities and collation.
+// Write sends the MySQL driver's bytes to the server. The first write is the driver's handshake
+// response, in which Write replaces the driver's [sessionCapabilities] and collation by the values
+// that the proxy's client has asked for.
 func (l *loan) Write(b []byte) (int, error) {
 	const flagsAt, collationAt = 4, 12
 	if l.isOver {

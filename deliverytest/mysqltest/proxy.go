@@ -32,7 +32,8 @@ func (d *database) Connect(gate op.Gate, _ *net.TCPAddr) op.Client {
 
 var _ op.StandIn = (*proxy)(nil)
 
-// StandIn makes the proxy accept TLS, and connect a client to the run's database whichever user and
+// StandIn tells the proxy that its process has dialed another MySQL server and has been redirected.
+// The proxy then accepts TLS, and connects a client to the run's database whichever user and
 // database the client asks for.
 func (x *proxy) StandIn() { x.isStandIn.Store(true) }
 

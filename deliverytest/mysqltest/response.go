@@ -47,7 +47,9 @@ func (s *session) ask(request []byte) (*response, error) {
 	default:
 		err = s.readResults(a)
 	}
-	if err == nil && a.HasFailed && command(request[0]) != comPing { // an error packet has no status flags, but the error may have ended the transaction
+	// Ping the server to learn whether the error has ended the transaction. An error packet has no
+	// status flags that would tell.
+	if err == nil && a.HasFailed && command(request[0]) != comPing {
 		_, err = s.ask(comPing.with(""))
 	}
 	a.IsInTx = s.status.has(inTransaction)
@@ -137,7 +139,9 @@ func (s *session) readPrepared(a *response) error {
 	}
 	f := fields{rest: p.payload}
 	f.take(5)
-	for range 2 { // the packet counts the columns and the parameters; each nonzero count means one list
+	// The packet has two counts, of the columns and of the parameters. For each count that is not
+	// zero, a list of definitions follows.
+	for range 2 {
 		if f.integer(2) > 0 && err == nil && !a.HasFailed {
 			err = s.readList(a, func([]byte) {})
 		}

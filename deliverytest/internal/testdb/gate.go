@@ -5,10 +5,11 @@ package testdb
 
 import "github.com/deliverylint/deliverylint/deliverytest/internal/op"
 
-// Ask asks the engine, through gate, whether to inject a fault into the statement o; see
-// [op.Gate.Before]. The returned function asks the same about the server's response. It gives only
-// Pass, Fail or Cut: it reports any other decision as an error with [op.RefuseVerdict], and then
-// gives Cut.
+// Ask asks the test engine, through gate, whether to inject a fault into the statement o; see
+// [op.Gate.Before]. The returned function asks whether to inject a fault into the server's
+// response, and returns only [op.Pass], [op.Fail] or [op.Cut]. If the engine decides anything else,
+// the function reports an error with [op.RefuseVerdict] and returns op.Cut, which tells the proxy
+// to close the connection.
 func Ask(gate op.Gate, o op.Operation) (op.Verdict, op.After) {
 	verdict, after := gate.Before(o)
 	return verdict, func(response op.Response) op.Verdict {

@@ -70,7 +70,8 @@ func (h host) describe(r *http.Request, body []byte) (o op.Operation, key string
 	for name, values := range query {
 		d.inspectOuter(name, values[0])
 		if words.PresignParam.MatchString(name) || words.VolatileSecret.MatchString(name) {
-			delete(query, name) // A signature or a token does not identify the resource.
+			// Leave a signature or a token out of the URL that identifies the requested resource.
+			delete(query, name)
 		}
 		if !words.PresignParam.MatchString(name) {
 			d.addField("(query)."+name, strings.Join(values, ","))
@@ -124,7 +125,7 @@ type description struct {
 
 // inspectOuter checks whether a header, a query parameter or a top-level field of the body is an
 // idempotency key, an OAuth grant type or a secret. Nested fields are not passed to inspectOuter,
-// because a nested idempotency key belongs to something other than the request.
+// because a nested idempotency key identifies an object in the body, not the request.
 func (d *description) inspectOuter(name, value string) {
 	if words.IdempotencyKey.MatchString(name) && value != "" {
 		d.keys = append(d.keys, value)
@@ -200,7 +201,8 @@ func decode(header http.Header, body []byte) []byte {
 			form = parsed
 		}
 	case strings.HasPrefix(kind, "multipart/"):
-		// The boundary is random, so the raw body differs between runs.
+		// Split the body into its parts. The raw body cannot be compared between runs, because the
+		// client separates the parts by a random boundary string.
 		parts := multipart.NewReader(bytes.NewReader(body), parameters["boundary"])
 		for part, err := parts.NextPart(); err == nil; part, err = parts.NextPart() {
 			content, _ := io.ReadAll(part)

@@ -70,15 +70,16 @@ type stub struct {
 // A firstUse records the first successful request with an idempotency key, so that a later request
 // with the same key gets the same response and has no effect.
 type firstUse struct {
-	// The mutex guards the fields below, and lets only one request with the key run at a time.
+	// The mutex guards the fields below, and makes requests with the same idempotency key run one
+	// at a time.
 	sync.Mutex
 
-	// fields holds the first request's parameters, body and resource, to detect a different request
-	// that reuses the key.
+	// fields holds the URL, the parameters and the body of the first successful request with the
+	// idempotency key, to detect a different request that reuses the key.
 	fields string
 
-	// response is the response to the first successful request. It is nil until a request has
-	// succeeded.
+	// response is the response to the first successful request with the idempotency key. It is nil
+	// until such a request has succeeded.
 	response *httptest.ResponseRecorder
 }
 

@@ -12,11 +12,11 @@ package words
 
 import "regexp"
 
-// Tables and columns.
+// The following word lists match the names of tables and columns.
 
 // Attempts matches the name of a table or column that records failed attempts, such as
-// "retry_count". A correct service may count its failures, which a fault-free run never shows, so
-// the library may tolerate a difference there after a fault.
+// "retry_count". A correct service may count a failure that an injected fault has caused, so the
+// library may tolerate that such a table or column differs from the fault-free run.
 //
 // A wrong match can hide a wrong value in that table or column. After a miss, a harmless counter
 // fails the test until the user lists the counter in Ignore.
@@ -40,9 +40,10 @@ var Inbox = define(list{
 	counterexamples: []string{"unprocessed", "events", "inbox.orders"},
 })
 
-// Outbox matches the name of the table of a transactional outbox. The library waits for a relay to
-// publish the rows of such a table. It recognizes most relays by the responses to their polls, and
-// needs the name for a relay that never starts, polls rarely, or finds work only after a fault.
+// Outbox matches the name of the table of a transactional outbox. The library waits for a relay,
+// the code that polls such a table, to publish the rows. The library recognizes most relays by the
+// responses to their polls. Only the table's name reveals a relay that never starts, polls rarely,
+// or finds rows only after a fault.
 //
 // After a wrong match, the test waits for a relay that does not exist, and can fail because
 // nothing is published. After a miss, the test may not wait for the relay. It then fails for a
@@ -68,12 +69,13 @@ var LastUse = define(list{
 })
 
 // MigrationHistory matches the name of the table in which a migration tool lists the migrations
-// that it has applied. A migration repeats its statements on that table, as a poll does, and only
-// the name tells the two apart while a program starts.
+// that it has applied. The library takes repeated statements for a sign that a program has started
+// and is polling. A migration tool also repeats statements, and only the name of its table shows
+// that the program is still migrating.
 //
 // After a wrong match, a poll of that table counts as a migration that is still running, so the
-// program may never count as started. After a miss of a slow migration, a program without a port
-// can count as started too early, or a program can run out of its Timeout.
+// program may never count as started. After a miss, if the migrations are slow, a program that
+// listens on no port can count as started too early, or a program can run out of its Timeout.
 var MigrationHistory = define(list{
 	pattern: `(?i)migration|(?:db|schema)_version$`,
 
@@ -81,11 +83,12 @@ var MigrationHistory = define(list{
 	counterexamples: []string{"orders", "app_version", "schema_versions"},
 })
 
-// Messages.
+// The following word lists match the names of message fields, message headers and topics.
 
-// MessageID matches the name of a message's field that identifies the message itself, whatever
-// its value is. A consumer can deduplicate by such a field, so the library tolerates a duplicate
-// that has one if a relay, or a publisher that got no confirmation, has to send the message again.
+// MessageID matches the name of a field that holds a message's own ID, such as "event_id". A
+// consumer can deduplicate by such a field. So the library tolerates a duplicate with such a field,
+// whatever the field's value, if an outbox relay, or a publisher that got no confirmation, has to
+// send the message again.
 //
 // A wrong match can hide a duplicate that no consumer could detect. After a miss, a harmless
 // duplicate can fail the test until the user accepts it.
@@ -97,8 +100,9 @@ var MessageID = define(list{
 })
 
 // EntityID matches the name of a field or column that holds the ID of any entity, such as
-// "order_id". The name is a sign that a consumer can detect a duplicate, that two messages are
-// about one entity and must stay in order, and that a Unix time in the field is a generated ID.
+// "order_id". The library assumes that a consumer can detect a duplicate by such a field, that two
+// messages with the same value in the field are about one entity and must stay in order, and that a
+// Unix time in the field is a generated ID.
 //
 // A wrong match can hide a duplicate, or demand an order of unrelated messages. After a miss, a
 // harmless duplicate can fail the test, and messages that are out of order can pass.
@@ -109,9 +113,10 @@ var EntityID = define(list{
 	counterexamples: []string{"paid", "monkey", "order_ids"},
 })
 
-// Version matches the name of a numeric field by which a consumer can tell two messages about one
-// entity apart. If two messages share an ID and differ only in other numbers, such as amounts, then
-// the ID is the entity's, and a consumer cannot deduplicate by it.
+// Version matches the name of a numeric field, such as "version", by which a consumer can tell two
+// messages about one entity apart. If two messages share an ID and differ only in numeric fields
+// that Version does not match, such as amounts, the library concludes that the ID identifies the
+// entity and not the message, so that a consumer cannot deduplicate by the ID.
 //
 // A wrong match can hide a duplicate that no consumer could detect. After a miss, a harmless
 // duplicate can fail the test until the user accepts it.
@@ -125,9 +130,9 @@ var Version = define(list{
 // IDHeader matches the most common names of the header that carries a message's ID. If the broker
 // gives a message no ID, the library uses the value of that header as the ID.
 //
-// After a wrong match, an unrelated header is compared as the ID, and can hide a duplicate. After
-// a miss, a header whose value differs between runs is not compared at all, so a message that is
-// sent again with a new ID looks like a duplicate, and a duplicate seems to have no ID.
+// After a wrong match, an unrelated header is compared as the ID, and can hide a duplicate. After a
+// miss, the library ignores the ID header if its value differs between runs. A message that is sent
+// again with a new ID then looks like a duplicate, and a real duplicate seems to have no ID.
 var IDHeader = define(list{
 	pattern: `(?i)^(?:x-)?(?:(?:message|event|outbox|ce)[-_.]?)?id$`,
 
@@ -149,7 +154,7 @@ var FallbackIDHeader = define(list{
 
 // FailureTopic matches the name of a topic or queue that gets messages only after an error, such as
 // a dead-letter queue. The library tells the user about each subscription to which the test sends
-// nothing, and leaves such a topic out.
+// nothing, unless FailureTopic matches the subscription's topic.
 //
 // After a wrong match, the user is not told of an untested consumer. After a miss, the user is told
 // of a subscription that needs no test.
@@ -172,11 +177,11 @@ var ReplySubject = define(list{
 	counterexamples: []string{"orders.placed", "orders.aB3dE5gH7jK9mN1pQ3sT5vX", "aB3dE5gH7jK9mN1pQ3sT5v"},
 })
 
-// Values that differ between runs.
+// The following word lists tell a status from a random ID when a value differs between runs.
 
-// StatusValue matches a JSON literal that looks like a choice of the code, such as "paid" or true,
-// and not like a generated ID. If such a value differs between fault-free runs, the library does
-// not replace it by a placeholder, unless it also matches [Unpronounceable].
+// StatusValue matches a JSON literal that looks like one of a fixed set of values, such as "paid"
+// or true, and not like a generated ID. If such a value differs between fault-free runs, the
+// library does not replace it by a placeholder, unless it also matches [Unpronounceable].
 //
 // After a wrong match, a random ID makes the test fail because its runs are not repeatable. After a
 // miss, a status that differs between fault-free runs is not compared.
@@ -187,8 +192,9 @@ var StatusValue = define(list{
 	counterexamples: []string{`"k3j2h"`, `"aBcDe"`, `"abcdefghijklmnop"`, `17`},
 })
 
-// Unpronounceable matches a text with four consonants in a row. If a short text of letters differs
-// between fault-free runs, the library takes such a run for a sign of a random ID.
+// Unpronounceable matches a text with four consonants in a row, such as "xkqzab". If a short text
+// of letters differs between fault-free runs and matches, the library takes the text for a random
+// ID and not for a status.
 //
 // After a wrong match, a status that differs between fault-free runs is not compared. After a miss,
 // a random ID can make the test fail because its runs are not repeatable.
@@ -199,7 +205,7 @@ var Unpronounceable = define(list{
 	counterexamples: []string{`"shipped"`, `"FAILED"`},
 })
 
-// URL paths and keys.
+// The following word lists tell fixed words from IDs in URL paths and Redis keys.
 
 // PathWord matches a segment of a URL path or of a Redis key that looks the same for each entity,
 // such as "users" or "v1". Such a segment may become part of the name of an operation or of a key
@@ -214,11 +220,12 @@ var PathWord = define(list{
 	counterexamples: []string{"42", "o1", "cus_9s6XKz", "a"},
 })
 
-// HexLetters matches a hexadecimal ID that happens to have no digit. Such a segment of a URL path
-// or of a Redis key is taken for an ID, although it matches [PathWord].
+// HexLetters matches a hexadecimal ID that happens to have no digit, such as "deadbeef". The
+// library takes such a segment of a URL path or of a Redis key for an ID, although [PathWord] alone
+// would take the segment for a fixed word.
 //
 // After a wrong match, a real word such as "facade" is left out of an operation's name. After a
-// miss, an ID gets into a name, so that the name can change between runs.
+// miss, an ID gets into an operation's name, which can then change between runs.
 var HexLetters = define(list{
 	pattern: `^[a-f]{6,}$`,
 
@@ -226,7 +233,7 @@ var HexLetters = define(list{
 	counterexamples: []string{"feed", "orders"},
 })
 
-// HTTP requests and secrets.
+// The following word lists match the names of secrets, and of special fields in HTTP requests.
 
 // IdempotencyKey matches the name of a header, query parameter or body field by which an HTTP API
 // recognizes a repeated request. A stubbed API applies only the first request with each key.
@@ -276,7 +283,7 @@ var PresignParam = define(list{
 	counterexamples: []string{"expires_in", "uploadId"},
 })
 
-// Network addresses.
+// The following word lists match ports and host names.
 
 // PortSetting matches an environment variable or a flag that is named like a port, together with
 // its value. The first group of a match is the port. The sandbox lets a program connect to that
@@ -322,7 +329,7 @@ var TelemetryHost = define(list{
 	counterexamples: []string{"notsentry.io", "sentry.io.example", "/run/postgresql/.s.PGSQL.5432"},
 })
 
-// Files.
+// The following word list matches the names of directories.
 
 // NonInputDir matches the name of a directory that is large and holds nothing that a program under
 // test reads. The library does not register its files with the cache of go test.
