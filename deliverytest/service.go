@@ -92,8 +92,8 @@ type Service[M any] struct {
 	// an in-process test, each call of the code under test. The default is 30 seconds.
 	//
 	// In an end-to-end test, Timeout limits how long the program may make no progress, and the
-	// default is 20 seconds. If the program's state is wrong, the test reports that after a quarter
-	// of Timeout without progress.
+	// default is 20 seconds. If the program's data or published messages differ from the expected
+	// final state, the test reports the difference after a quarter of Timeout without progress.
 	Timeout time.Duration
 
 	// Attempts is the number of times that an operation, such as a statement or a publish, fails in
@@ -161,7 +161,7 @@ func (s Service[M]) AnyOrder(t *testing.T, messages ...M) {
 // in the order in which their events happened.
 //
 // One change is tolerated: the out-of-order message may add a row to a deduplication table, if the
-// table is named like an inbox and the service uses it to skip duplicates.
+// table has a name such as inbox or processed_events and the service uses it to skip duplicates.
 func (s Service[M]) Late(t *testing.T, messages ...M) {
 	t.Helper()
 	s.test(t, plan.Late, messages)

@@ -68,8 +68,9 @@ func (s Service[M]) test(t *testing.T, method plan.Method, messages []M) {
 			t.Error(test.Hide(err.Error()))
 		}
 	})
-	// Log the note about the golden file in the parent test. Without -v, go test would hide the log
-	// of the subtest "recorded" if that subtest passes while other subtests fail.
+	// Log any remark from the comparison with the golden file in the parent test. Without -v, go
+	// test would hide the log of the subtest "recorded" if that subtest passes while other subtests
+	// fail.
 	logNotes(t, note)
 	if err := test.Finish(); err != nil {
 		t.Error(test.Hide(err.Error()))
@@ -144,8 +145,8 @@ func (s Service[M]) spec(method plan.Method, messages []M, database *op.Database
 	spec.Setup = func(p *engine.Process) error {
 		client, addr := p.Attach(&database.Backend)
 		if client == nil {
-			// No proxy to the database could be opened, and Attach has already ended the run with
-			// that error.
+			// p.Attach could not open a proxy to the database. It has already failed the run with
+			// its own error, so there is no error to return here.
 			return nil
 		}
 		url := database.URL(client, addr)

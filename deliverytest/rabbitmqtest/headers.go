@@ -74,9 +74,9 @@ func (e entry) text() string {
 }
 
 // showExpiries changes the dead-letter reason from "rejected" to "expired" in the headers t, where
-// the test itself has rejected the message to skip the wait in a retry queue. hasNoConsumer reports
-// whether the service does not consume a queue, so that only the test can have rejected a message
-// there.
+// the test itself has rejected the message to skip the wait in a retry queue. A rejection counts as
+// the test's if hasNoConsumer is true for its queue, because the service cannot reject a message in
+// a queue that it does not consume.
 func (t table) showExpiries(hasNoConsumer func(queue string) bool) {
 	isOurs := func(t table, prefix string) bool {
 		return string(t.get(prefix+"reason")) == "rejected" && hasNoConsumer(string(t.get(prefix+"queue")))

@@ -210,8 +210,9 @@ func (x *connection) readContent(channel uint16) (h header, body []byte, frames 
 }
 
 // noteResponse records the broker's response m to the pending publish: basic.return, basic.ack or
-// basic.nack. It returns a basic.return frame if the client must learn of a message that a fault
-// has made unroutable, and nil otherwise. The caller must hold server.mu.
+// basic.nack. If the fault [op.Misroute] has made a mandatory message unroutable, noteResponse
+// returns the basic.return frame for the client. Otherwise it returns nil. The caller must hold
+// server.mu.
 func (c *confirms) noteResponse(m method, channel uint16) *frame {
 	switch p := c.publish; {
 	case p == nil:
@@ -231,8 +232,9 @@ func (c *confirms) noteResponse(m method, channel uint16) *frame {
 	return nil
 }
 
-// outcome reports whether the published message was stored in a queue, was dropped, or matched no
-// queue and so counts as forwarded to another service. The caller must hold server.mu.
+// outcome reports what has become of the published message. It is dropped if it got a fault or the
+// broker has not acknowledged it. It counts as forwarded to another service if it matched no queue.
+// Otherwise it is stored. The caller must hold server.mu.
 func (p *publish) outcome() op.Outcome {
 	switch {
 	case p.verdict != op.Pass, p.confirmation != basicAck:

@@ -79,7 +79,7 @@ type ledger struct {
 	dead int
 
 	// hasFailed is true once a delivered message has gone back to the broker, by a rejection or a
-	// closed channel. Until then the test does not look for dead letters.
+	// closed channel. The test searches the queues for dead letters only if hasFailed is true.
 	hasFailed bool
 
 	// hasTestMessage is true once the test has tried to send a message.
@@ -212,8 +212,9 @@ func (c *client) IsSubscribed() bool {
 
 var _ op.Subscriber = (*client)(nil)
 
-// UnusedSubscriptions implements [op.Subscriber]. It leaves out queues for replies and for failed
-// messages. For a queue with a generated name, it lists the topics to which the queue is bound.
+// UnusedSubscriptions implements [op.Subscriber]. It returns the queues that the process consumes
+// but that have delivered no message, except for reply queues and queues for failed messages. In
+// place of a queue with a generated name, it lists the topics to which the queue is bound.
 func (c *client) UnusedSubscriptions() (names []string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -242,9 +243,10 @@ func (c *client) missing() string {
 
 var _ op.Restarter = (*client)(nil)
 
-// Restart implements [op.Restarter]. It records that the process must start its consumers again. It
-// deletes no queue, because most queues that are not durable are deleted anyway when their
-// consumers disconnect.
+// Restart implements [op.Restarter] for a simulated restart of the broker. It records that the
+// process must start its consumers again. A real restart would also delete the queues that are not
+// durable. Restart does not, because most such queues are deleted anyway when their consumers
+// disconnect.
 func (c *client) Restart(int) (string, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -334,7 +336,8 @@ func (c *client) Unacknowledged() (string, error) {
 	if _, err := c.DeadLetters(); err != nil {
 		return "", err
 	}
-	// A message that has not arrived after this period was deleted with its queue, or went to an
+	// gracePeriod is how long the test waits for an expected delivery while the queues are empty.
+	// After that, the message is assumed to have been deleted with its queue, or sent to an
 	// exchange that routes it nowhere. The final state shows whether the loss matters.
 	const gracePeriod = 3 * time.Second
 	c.mu.Lock()
@@ -357,7 +360,8 @@ func (c *client) Unacknowledged() (string, error) {
 // Expire implements [op.Consumer]. It ends the wait of all messages in retry queues by rejecting
 // them, which dead-letters the messages just as their expiry would.
 func (c *client) Expire() {
-	// The error is ignored here, because Unacknowledged reports it.
+	// Reject every message in the retry queues. An error from the broker is ignored here, because
+	// [client.Unacknowledged] queries the same queues and returns the broker's errors.
 	c.takeAll(c.isForRetries, func(d amqp.Delivery) (bool, error) { return true, d.Reject(false) })
 }
 

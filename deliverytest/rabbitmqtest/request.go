@@ -66,7 +66,8 @@ func (x *connection) carryRequests() {
 // test's credentials. rename sets r.err if the request cannot be forwarded.
 func (x *connection) rename(r request, f frame) []frame {
 	one := func(payload fields) []frame { return []frame{payload.on(r.channel)} }
-	// Many methods start with a reserved field of two bytes, which start copies.
+	// start begins the payload for the broker with r's method ID and the two reserved bytes that
+	// come first in the arguments of many AMQP methods.
 	start := func() fields { return call(r.method).raw(r.bytes(2)) }
 	switch r.method {
 	case connectionStartOk:
@@ -198,9 +199,10 @@ const (
 	noWait = 16
 )
 
-// thenBind returns the frames for a declaration with the flags bits, followed by a binding of the
-// declared queue or exchange. binding lacks its last two fields, the no-wait flag and the
-// arguments, which thenBind adds. A passive declaration gets no binding.
+// thenBind returns the frame that declares a queue or an exchange, followed by a frame that binds
+// the queue or exchange. bits holds the declaration's flags, such as passive and noWait. binding
+// lacks its last two fields, the no-wait flag and the arguments, which thenBind adds. A passive
+// declaration gets no binding.
 func (x *connection) thenBind(r request, bits byte, declaration, binding fields) []frame {
 	if bits&passive != 0 {
 		return []frame{declaration.on(r.channel)}
@@ -258,7 +260,8 @@ func (x *connection) declareQueue(r request) []frame {
 		q.isPrivate = given == "" || bits&exclusive != 0
 		q.isQuorum = string(args.get("x-queue-type")) == "quorum"
 		if limit := args.get("x-delivery-limit"); q.isQuorum && limit == nil {
-			q.limit = 20 + 1 // Since RabbitMQ 4, the default limit is 20 redeliveries.
+			// Since RabbitMQ 4, the default allows 20 redeliveries after the first delivery.
+			q.limit = 20 + 1
 		} else if q.isQuorum {
 			q.limit = int((&decoder{rest: limit}).number(len(limit))) + 1
 		}
@@ -268,8 +271,9 @@ func (x *connection) declareQueue(r request) []frame {
 			q.deadLetters = &route{string(exchange), string(args.get("x-dead-letter-routing-key"))}
 		}
 	})
-	// The test could not inspect an exclusive queue, so the queue becomes auto-delete instead. It
-	// also becomes durable, which newer brokers require of every queue that is not exclusive.
+	// Declare an exclusive queue as auto-delete instead, because the broker would deny the test's
+	// own connection access to an exclusive queue. The queue also becomes durable, which newer
+	// brokers require of every queue that is not exclusive.
 	if bits&exclusive != 0 {
 		bits = bits&^exclusive | autoDelete | durable
 	}
@@ -321,7 +325,9 @@ func (x *connection) acknowledge(r request, f frame) error {
 	x.mu.Unlock()
 	if requeues {
 		x.gate.Requeued(op.Requeue{Limit: limit})
-	} else if r.method != basicAck { // A rejected message may come back later through a retry queue.
+	} else if r.method != basicAck {
+		// The client has rejected the message without requeueing it. Tell the test engine that the
+		// message may still be delivered again later, through a retry queue.
 		x.gate.Requeued(op.Requeue{IsDelayed: true})
 	}
 	return x.request(f)

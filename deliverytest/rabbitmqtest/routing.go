@@ -142,7 +142,8 @@ func (s *server) getsDeadLetters(queue string) bool {
 			continue
 		}
 		keys := []string{q.deadLetters.key}
-		// Without x-dead-letter-routing-key, a message keeps its original routing key.
+		// Without x-dead-letter-routing-key, a rejected message keeps its original routing key. So
+		// try the keys that lead to q: the queue's name and each of its binding keys.
 		if keys[0] == "" {
 			keys[0] = name
 			for b := range s.bindings {

@@ -29,7 +29,7 @@ const databases = 1024
 // settings holds the command line options of each server, apart from its address.
 var settings = []string{
 	"--save", "", "--appendonly", "no", "--databases", strconv.Itoa(databases), "--loglevel", "warning",
-	"--notify-keyspace-events", "EA", // see [keyspace]
+	"--notify-keyspace-events", "EA", // notifications tell the proxy which keys have changed
 	"--rename-command", "MIGRATE", "", // with MIGRATE, a script could connect to another server
 }
 

@@ -169,8 +169,8 @@ func (s keyspace) record(c *client, r request, did effect, contents map[key]cont
 	naming := c.naming.Load()
 	for _, cmd := range r.commands {
 		s.markUsed(cmd.keys, cmd.use())
-		// The server sends no notification for a flush, or for the deletion of a key that has
-		// already expired.
+		// Remove deleted and flushed keys from s.entries here, because the server sends no keyspace
+		// notification for a flush, or for the deletion of a key that has already expired.
 		switch cmd.verb {
 		case "DEL", "UNLINK", "GETDEL":
 			for _, k := range cmd.keys {
@@ -185,7 +185,8 @@ func (s keyspace) record(c *client, r request, did effect, contents map[key]cont
 	for k, content := range contents {
 		switch old := s.entries[k]; {
 		case content.row == "" && !did.changed[k] && old.mayHaveExpired(now):
-			// An expired key stays in the final state as it was last written.
+			// The key is gone because it has expired. Keep its entry, so that the final state shows
+			// the key as it was last written.
 		case content.row == "":
 			delete(s.entries, k)
 		case !did.changed[k]:

@@ -37,8 +37,9 @@ func (r request) has(role role) bool {
 }
 
 // role reports whether r as a whole reads, writes, publishes, or touches no data. A transaction
-// counts as a write if any of its commands writes or publishes, because the test engine sees a
-// PUBLISH as a message only outside a transaction.
+// counts as a write if any of its commands writes or publishes. The test engine records a published
+// message only for a PUBLISH outside a transaction, so the proxy records a transaction's messages
+// along with its changed keys.
 func (r request) role() role {
 	switch {
 	case !r.isTx:
@@ -151,7 +152,9 @@ func (r request) response(reply value, changed int) op.Response {
 	case publish:
 		return op.Response{Outcome: op.Stored}
 	case write:
-		// A polling script may return the work that it has found without changing any key.
+		// A write's row count is normally the number of changed keys. But the elements of a list
+		// reply count too, because a Lua script that polls for jobs may return the jobs without
+		// changing any key.
 		if isList := len(reply.items) > 0 && !r.isTx; isList {
 			response.Rows = max(response.Rows, changed)
 		} else {
@@ -178,8 +181,9 @@ func (v value) count() (n int) {
 	return n
 }
 
-// digest returns the checksum sum, updated with the texts in the reply v. It leaves out integers,
-// because an integer such as a key's time to live changes although the data does not.
+// digest adds the contents of the reply v to the CRC-32 checksum sum, and returns the result. The
+// checksum shows whether a repeated read has found different data. It leaves out integers, because
+// an integer such as a key's time to live changes although the data does not.
 func (v value) digest(sum uint32) uint32 {
 	if v.kind != integer {
 		sum = crc32.Update(sum, crc32.IEEETable, []byte(v.text))

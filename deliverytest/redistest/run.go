@@ -14,7 +14,9 @@ func (c *client) run(through *conn, r request) (reply value, changed int, err er
 	defer c.mu.Unlock()
 	if r.role() != write {
 		if reply, err = through.ask(r.trigger()...); err == nil && r.role() == publish {
-			_, err = c.takeEffect() // Discard the message, which the test engine records itself.
+			// Discard the copy of the published message that the test's own connection has
+			// received, because the test engine records a PUBLISH itself.
+			_, err = c.takeEffect()
 		}
 		c.markUsed(r.keys(), read)
 		return reply, 0, err
@@ -51,7 +53,8 @@ func (r request) trigger() []string {
 
 // writeAndRead runs the write request r, and reads the keys of r in the same transaction, so that
 // no key can expire between the write and the read. It returns the reply that the client must get.
-// contents is nil if the server has not run r, and empty if the caller must read the keys itself.
+// contents is nil if the server has not run r. It is empty for a single command during a WATCH,
+// which a transaction would end; the caller must then read the keys itself.
 func writeAndRead(through *conn, r request) (reply value, contents map[key]content, err error) {
 	keys := r.keys()
 	sent := time.Now()

@@ -159,8 +159,9 @@ func (s *server) Copy() (op.Store, error) {
 // that Redis generates.
 func (s *server) OffsetSequences() error { return nil }
 
-// ShiftTimes implements [op.Store]. It ignores its arguments, and makes the keys expire for which a
-// process may be waiting, as [keyspace.blockingKeys] selects them.
+// ShiftTimes implements [op.Store]. It ignores its arguments, and simulates the passing of time by
+// expiring the keys that may block a process, such as the lock of a crashed process.
+// [keyspace.blockingKeys] selects these keys.
 func (s *server) ShiftTimes(time.Duration, []time.Time) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()

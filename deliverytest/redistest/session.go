@@ -194,8 +194,9 @@ func (s *session) handle(words []string) error {
 	case s.tx != nil, c.role == housekeeping:
 		return s.forward(c)
 	}
-	// Whether the script is loaded depends on which process has come first, so an EVALSHA that
-	// fails for this reason is not reported to the test engine, and gets no fault.
+	// Reply to an EVALSHA for a script that is not loaded without telling the test engine, and
+	// without a fault. Whether such an EVALSHA fails depends on timing, because another process may
+	// have loaded the script already.
 	if isMissing, err := s.lacksScript(c); err != nil || isMissing {
 		s.reply(value{kind: failure, text: "NOSCRIPT No matching script. Please use EVAL."})
 		return err
@@ -297,7 +298,8 @@ func (s *session) perform(r request) (reply value, err error) {
 }
 
 // shortestTimeout is a lower bound for the default time that Redis client libraries wait for a
-// reply. A client that hangs up during a longer pause is assumed to have timed out.
+// reply. If the test engine pauses a request for longer than shortestTimeout and the client hangs
+// up meanwhile, the client is assumed to have timed out.
 const shortestTimeout = time.Second
 
 // askGate asks the test engine whether to inject a fault into r. It returns the name of r, such as

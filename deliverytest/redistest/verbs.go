@@ -91,8 +91,8 @@ func (s *server) parse(words []string, db int, addr *net.TCPAddr) (c cmd, err er
 	case other != nil:
 		c.words = other
 	case c.verb == "CLIENT", c.verb == "CONFIG":
-		// These commands are forwarded without faults. Their flags are not looked up, because Redis
-		// 6 flags all of their subcommands as "admin".
+		// CLIENT and CONFIG are forwarded without faults. The proxy does not ask the server for
+		// their flags, because Redis 6 flags all of their subcommands as "admin".
 	case c.verb == "PUBLISH" || c.verb == "SPUBLISH":
 		if len(words) == 3 {
 			c.role = publish
@@ -119,7 +119,8 @@ func (s *server) lookUp(c *cmd) error {
 		if err != nil {
 			return err
 		}
-		// For an unknown verb, the only element is null.
+		// The reply to COMMAND INFO holds one description of the command, whose third element lists
+		// the flags. For an unknown verb, the description is null.
 		if len(info.items) == 1 && len(info.items[0].items) > 2 {
 			flags = info.items[0].items[2].texts()
 		}
@@ -146,8 +147,9 @@ func (s *server) lookUp(c *cmd) error {
 
 // substitute returns the command that the server gets in place of the client's command words, or
 // nil if the command is forwarded unchanged. For example, AUTH always succeeds, and SHUTDOWN always
-// fails. Most substitutes are Lua scripts that return a fixed reply, so that the reply also takes
-// its proper place in a transaction. addr is the address of the client's proxy.
+// fails. Most substitutes are Lua scripts that return a fixed reply, so that in a transaction the
+// server queues them and includes their replies in the reply to EXEC. addr is the address of the
+// client's proxy.
 func substitute(words []string, addr *net.TCPAddr) []string {
 	switch head := strings.ToUpper(strings.Join(words[:min(2, len(words))], " ")); {
 	case strings.HasPrefix(head, "AUTH "), head == "READONLY", head == "READWRITE",
@@ -161,8 +163,9 @@ func substitute(words []string, addr *net.TCPAddr) []string {
 	case strings.HasPrefix(head, "WAIT "): // Reply as if the requested number of replicas had the data.
 		return respondWith(`tonumber(ARGV[1])`, words[1])
 	case slices.Equal(words, []string{"cluster", "slots"}):
-		// The cluster client of go-redis sends this command in lower case, and needs a node in the
-		// reply. rueidis sends the command in upper case, and concludes from the server's error
+		// Reply to CLUSTER SLOTS with the proxy as the only node, because the cluster client of
+		// go-redis needs a node. Only go-redis's lower-case spelling gets this reply. The client
+		// library rueidis sends the command in upper case, and concludes from the server's error
 		// that there is no cluster.
 		return respondWith(`{{0, 16383, {ARGV[1], tonumber(ARGV[2]), 'deliverytest'}}}`,
 			addr.IP.String(), strconv.Itoa(addr.Port))
@@ -178,8 +181,8 @@ func respondWith(expression string, args ...string) []string {
 	return append([]string{"EVAL", "return " + expression, "0"}, args...)
 }
 
-// denial returns an EVAL command whose reply is an error that says that the command what is not
-// allowed.
+// denial returns an EVAL command that replies with an error such as "SHUTDOWN is not allowed". what
+// is the name of the forbidden command.
 func denial(what string) []string {
 	return respondWith(`redis.error_reply(ARGV[1])`,
 		"ERR deliverytest: "+what+" is not allowed, since a test may change only the keys of its run")
