@@ -148,8 +148,9 @@ type Client interface {
 // same kind. The sandbox redirects such connections, for example from a database host that is
 // hard-coded in the program.
 type StandIn interface {
-	// StandIn tells the proxy that the process has been redirected to it. The proxy then accepts
-	// settings that were meant for the other server, such as another user and database name.
+	// StandIn tells the proxy that the process has dialed another server, and has been redirected
+	// to the proxy. The proxy then accepts settings that were meant for the dialed server, such as
+	// its user and database name.
 	StandIn()
 }
 
@@ -184,8 +185,8 @@ type Subscriber interface {
 // of the broker. For any other consumer, a restart only closes the connections.
 type Restarter interface {
 	// Restart discards the state that the broker keeps only in memory. The engine calls Restart
-	// before it closes the process's connections. The first own connections of the process were
-	// made by the test, not by the service.
+	// before it closes the process's connections. The argument own is the number of connections
+	// that the test itself made through the proxy, before the service connected.
 	//
 	// lost is a clause for the trace, such as ", and forgets the stream S", or "" if nothing is
 	// lost.
@@ -202,8 +203,8 @@ type Rebalancer interface {
 // A Locker is the [Client] of a store such as Redis, whose locks expire and can be deleted by any
 // client.
 type Locker interface {
-	// Release deletes each lock that the process holds and whose key pattern is lock, a value of
-	// [Operation.Lock].
+	// Release deletes each lock that the process holds and whose key has the pattern lock. The
+	// pattern comes from the [Operation.Lock] of the operation that has taken the lock.
 	Release(lock string) error
 }
 
@@ -236,8 +237,8 @@ type Delivery struct {
 	Missing func() (string, error)
 
 	// Try sends the message with the given body. If the process turns out not to be ready, Try
-	// sends nothing and returns a text like the result of Missing. Try may be called after the
-	// process has ended.
+	// sends nothing and returns what the process must do first, such as "read the topic orders".
+	// Try may be called after the process has ended.
 	Try func(body string) (missing string, err error)
 }
 
@@ -284,7 +285,7 @@ type Host interface {
 // [Host]. Packages such as kafkatest get the object with [HostOf], so the public type needs no
 // exported method for that.
 type Handle struct {
-	// host is the engine's implementation of the process.
+	// host is the engine's object for the deliverytest.Process that embeds this Handle.
 	host Host
 }
 

@@ -100,8 +100,8 @@ func (run *FaultFreeRun) Operations() (handlers, relays []op.Operation) {
 
 // Divide appends to run.Works what the program of an end-to-end test has done for the next message.
 // It splits all, which holds every statement and call of the program for that message, between the
-// handler and the outbox relay. The relay's part begins at the first poll for whose text, without
-// its values, isRelay reports true.
+// handler and the outbox relay. The relay's part begins at the relay's first query for work.
+// isRelay reports whether a background query is the relay's, given the query's text without values.
 //
 // Divide also sets run.AcksEarly if the handler goes on working after its last acknowledgement, or
 // never acknowledges the message.
@@ -112,16 +112,18 @@ func (run *FaultFreeRun) Divide(all *op.Work, isRelay func(shape string) bool) {
 		switch {
 		case o.Kind == op.Ack:
 			worksAfterAck = false
-			// Later occurrences are left out because their number varies: a client may combine
-			// several acknowledgements into one.
+			// Keep only the first acknowledgement of each name, and the second one named
+			// op.Acknowledgement. The number of further acknowledgements varies: a client may
+			// combine several acknowledgements into one.
 			if o.Occurrence == 1 || o.Occurrence == 2 && o.Name == op.Acknowledgement {
 				w.Acks = append(w.Acks, o.ID())
 			}
 		case o.Kind == op.Poll && !isRelay(o.Shape):
-			// This background query is not the relay's, so it gets no faults.
+			// Ignore a background query that is not the outbox relay's, so that it gets no faults.
 		case o.Kind == op.Poll, w.Relay != nil && (o.IsOutgoing() || o.Occurrence == 1):
-			// The relay's repeated statements are left out, because how a relay batches its
-			// statements depends on when it polls.
+			// Once the relay has found work, record its polls and all that it sends, but only the
+			// first occurrence of each other statement. How a relay batches its statements depends
+			// on when it polls.
 			w.Relay = append(w.Relay, o)
 		case w.Relay == nil:
 			w.Handler = append(w.Handler, o)

@@ -9,12 +9,12 @@ import (
 )
 
 // This file lists the scenarios for events of production: backlogs, deployments and broken
-// connections. Each event is tried at the statement or call of the service where it matters most,
-// rather than at every call.
+// connections. Each event is tried only at the statement or call where it is most likely to expose
+// a bug, such as the handler's first call after a start with a backlog.
 
-// production returns the scenarios for backlogs, starts, shutdowns, broken connections and relays
-// that send only what the handler has failed to send. Most of these need a second message, and an
-// acknowledgement that shows when a message has been handled, and are left out otherwise.
+// production returns the scenarios for a fallback relay, a request during the program's first
+// start, backlogs, shutdowns and broken connections. The last three are left out unless the test
+// has a second message, and the program's acknowledgement shows when a message has been handled.
 func (p planner) production() []*Scenario {
 	if len(p.Works) < 2 || p.AcksEarly {
 		return slices.Concat(p.fallbackRelayFaults(), p.firstStart())

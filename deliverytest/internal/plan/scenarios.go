@@ -39,9 +39,9 @@ type Scenario struct {
 	// message, so that the final states of both orders count as right. It is 0 if there is no such
 	// message.
 	Swap int
-	// Shorter is set for some outages, and is the scenario in which the same statement or call
-	// fails only once. If the service does not use the server again after that single failure, the
-	// outage would show nothing new, and is skipped.
+	// Shorter is set if this scenario is an outage that may be skipped. It is the scenario in which
+	// the same statement or call fails only once. If the service does not use the server again
+	// after that single failure, the outage would show nothing new, and is skipped.
 	Shorter *Scenario
 	// IsLong is true if the run is expected to be slow, because it must wait for the program's
 	// backoff.
@@ -94,10 +94,10 @@ const (
 	FirstRequest
 )
 
-// RepeatedKinds returns the other kinds of fault whose wrong results s can show too, in part by
-// chance. For example, a backlog can show the same wrong result as a duplicate. A wrong result that
-// the test tolerates under one of these kinds is also tolerated in s, so s is judged after the
-// scenarios of these kinds.
+// RepeatedKinds returns the other kinds of fault that can cause the same wrong results as s. For
+// example, a backlog may happen to redeliver a message, and then shows the same wrong result as a
+// duplicate. A wrong result that the test tolerates under one of these kinds is also tolerated in
+// s, so s is judged after the scenarios of these kinds.
 func (s *Scenario) RepeatedKinds() []*fault.Kind { return slices.Concat(s.Kind.Repeats, s.Repeats) }
 
 // KeepsOrder reports whether s delivers each message for the first time in the test's order, and
@@ -153,8 +153,9 @@ type planner struct {
 func Scenarios(method Method, run *FaultFreeRun) (scenarios []*Scenario, notes []string) {
 	switch p := (planner{run, method}); {
 	case method == Messages && run.AcksEarly:
-		// The faults come first, because a crash shows that an early acknowledgement loses a
-		// message, whereas the other scenarios can only end as inconclusive.
+		// The program acknowledges before its work is done, or never. The faults come first,
+		// because a crash shows that the program then loses a message, whereas duplicates and races
+		// can neither prove nor rule out a bug.
 		scenarios = slices.Concat(p.faults(), p.duplicates(), p.races(), p.relayRaces(), p.production())
 	case method == Messages:
 		scenarios = slices.Concat(p.duplicates(), p.races(), p.faults(), p.relayRaces(), p.production())
@@ -165,8 +166,9 @@ func Scenarios(method Method, run *FaultFreeRun) (scenarios []*Scenario, notes [
 	default:
 		scenarios = slices.Concat(p.outOfOrderMessages(), p.races())
 	}
-	// Scenarios that can repeat the wrong results of other kinds of fault go last, because whether
-	// they pass depends on what the test has tolerated under those kinds.
+	// A scenario that can show the same wrong result as another kind of fault, as a backlog can
+	// with a duplicate, goes last. Whether it passes depends on which wrong results the test has
+	// tolerated for that other kind.
 	slices.SortStableFunc(scenarios, func(a, b *Scenario) int {
 		return min(1, len(a.RepeatedKinds())) - min(1, len(b.RepeatedKinds()))
 	})
@@ -184,7 +186,8 @@ func Scenarios(method Method, run *FaultFreeRun) (scenarios []*Scenario, notes [
 		notes = append(notes,
 			"no backlog, shutdown or cut connection is tried, since those need an acknowledgement after the work")
 	}
-	// Remove the races that cannot be run with this program, and say so in a note.
+	// Remove all races if the program has a fixed port, and the races between handlers if it
+	// acknowledges early. leftOut collects the kinds of the removed races for a note to the user.
 	var leftOut []string
 	note := ""
 	scenarios = slices.DeleteFunc(scenarios, func(s *Scenario) bool {
@@ -230,8 +233,8 @@ func withPauses(s Scenario, operations []op.Operation) (scenarios []*Scenario) {
 	}
 	hasBegun := false
 	for _, o := range faultTargets(operations) {
-		// A poll or an HTTP response needs no pause of its own, since the service's next statement
-		// or call follows at once.
+		// Do not pause at the query with which a relay finds work, or at an HTTP response. The
+		// service's next statement or call follows at once, and gets a pause itself.
 		if hasBegun && o.Kind != op.Poll && o.Kind != op.HTTPResponse {
 			add(fault.Pause, o)
 			if lock := ownerlessLockAt(o, operations); lock != "" {
@@ -335,9 +338,9 @@ func (p planner) faults() (scenarios []*Scenario) {
 }
 
 // faultsAt returns a scenario for each of the given operations (statements and calls) for message i
-// and each kind of fault that fits the operation. isRelay says whether the operations are the
-// relay's or the handler's. In an end-to-end test, where outages are slow, only the first operation
-// on each server gets an outage.
+// and each kind of fault that can be injected into that operation, according to [fault.Kind.Fits].
+// isRelay says whether the operations are the relay's or the handler's. In an end-to-end test,
+// where outages are slow, only the first operation on each server gets an outage.
 func (p planner) faultsAt(i int, operations []op.Operation, isRelay bool) (scenarios []*Scenario) {
 	hasOutage := map[string]bool{}
 	hasOutageInTx := false
@@ -353,8 +356,9 @@ func (p planner) faultsAt(i int, operations []op.Operation, isRelay bool) (scena
 			case isOutage && hasOutage[o.Server]:
 				continue
 			case kind.IsAmbiguous() && o.Kind == op.Publish && isRelay && !p.IsProgram:
-				// In an in-process test, the relay's next round repeats the publish, just as it
-				// does after a crash at its next statement. This scenario would show nothing new.
+				// Skip the ambiguous failure of a relay's publish in an in-process test. The
+				// relay's next round would repeat the publish, which the scenario with a crash at
+				// the relay's next statement already shows.
 				continue
 			case isOutage && p.IsProgram:
 				s.IsLong = true
@@ -388,9 +392,9 @@ func (p planner) withFault(i int, kind *fault.Kind, at op.ID, when string) *Scen
 	return s
 }
 
-// leftoverStateFaults returns a few scenarios for message i if that message otherwise gets no
-// faults, because it is the first to be handled in the same way as its predecessor. In these
-// scenarios, it matters that the predecessor has left data behind:
+// leftoverStateFaults returns a few scenarios for message i if it is the second of several
+// consecutive messages that the program handles in the same way, of which only the first gets all
+// faults. In these scenarios, it matters that message i-1 has left data behind:
 //
 //   - After a crash, the new process starts with that data in its stores, but not in its memory.
 //   - A failed write outside a transaction, such as a Redis SET, leaves an old value rather than
@@ -416,15 +420,15 @@ func (p planner) leftoverStateFaults(i int) (scenarios []*Scenario) {
 }
 
 // lostAcks returns the acknowledgements for message i before which a crash is tried, because losing
-// them causes a redelivery. It returns nil if an equivalent earlier message already gets those
-// crashes.
+// them causes a redelivery. It returns nil if the program handles an earlier message in the same
+// way, since only the earlier message then gets the crashes.
 func (p planner) lostAcks(i int) []op.ID {
 	switch w := p.Works[i]; {
 	case p.firstEquivalentOf(i) < i:
 		return nil
 	case p.Method == Requests && w.Delivery == nil:
-		// The first acknowledgement is the response to the request. Nobody repeats the request if
-		// that response is lost.
+		// For a request that no broker delivers, the service's response is recorded as the first
+		// acknowledgement. Leave it out, since nobody repeats the request if the response is lost.
 		return slices.DeleteFunc(slices.Clone(w.Acks), func(ack op.ID) bool { return ack == op.Acknowledgement.First() })
 	default:
 		return w.Acks
@@ -456,8 +460,9 @@ func (p planner) overlappingMessages(i int) (scenarios []*Scenario) {
 	if operations := p.handlerOf(i); len(operations) > 0 && bothUseBroker && !p.AcksEarly {
 		add(", and the process then crashes", fault.Crash, operations[0])
 	}
-	// A relay that marks rows as sent may also mark a row that was stored after the relay had read
-	// its batch, and which the relay has therefore never sent.
+	// Delay the relay's first send, so that the next message stores its outbox row after the relay
+	// has read its batch. A faulty relay then marks that row as sent too, although it has never
+	// sent the row.
 	relay := p.relayOf(i)
 	if at := slices.IndexFunc(relay, op.Operation.IsOutgoing); at >= 0 {
 		add("", fault.Delay, relay[at])
@@ -490,8 +495,8 @@ func (p planner) orders() (scenarios []*Scenario) {
 			for at := newest; at >= 0; at-- {
 				order := slices.Insert(slices.Clone(order), at, newest)
 				longer = append(longer, order)
-				// An order that ends with the newest message only extends a shorter order, which
-				// has its own scenario.
+				// Skip an order that ends with the newest message. For example, 2 1 3 reorders
+				// nothing beyond 2 1, which has its own scenario.
 				if at == newest {
 					continue
 				}

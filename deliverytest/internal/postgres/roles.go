@@ -32,8 +32,8 @@ const (
 	rolesLock = `(1684368489, 1919904869)`
 )
 
-// mayConcernRoles matches all SQL that can create or change a role, and much other SQL. It only
-// spares most requests a closer look.
+// mayConcernRoles matches all SQL that can create or change a role, and much other SQL. SQL that
+// does not match skips the slower search for statements about roles.
 var mayConcernRoles = regexp.MustCompile(`(?i)\b(?:ROLE|USER|GROUP|GRANT|REVOKE)\b`)
 
 // confineRoles returns sql with each statement that creates, changes or drops a role replaced by a
@@ -61,7 +61,7 @@ func (d *database) confine(statement sqlscan.Tokens) string {
 	verb := verbOf(code)
 	switch {
 	case startsRoleStatement(code, "DROP"),
-		code.At(0).Is("COMMENT") && startsRoleStatement(code[1:], "ON"): // it would replace roleComment
+		code.At(0).Is("COMMENT") && startsRoleStatement(code[1:], "ON"): // COMMENT ON ROLE would overwrite the comment that marks a test's role
 		return "DO 'BEGIN END'"
 	case !slices.Contains([]string{"DO", "CREATE", "ALTER", "GRANT", "REVOKE"}, verb):
 		return statement.String()
@@ -70,7 +70,7 @@ func (d *database) confine(statement sqlscan.Tokens) string {
 	text := d.limitRoleStatements(statement, isBlock)
 	code = codeOf(text)
 	if isBlock {
-		if d.routinesAfter(nil).mayCommit(bodyOf(code)) { // a block that commits cannot run inside roleBlock
+		if d.routinesAfter(nil).mayCommit(bodyOf(code)) { // leave a DO block that commits unwrapped, since COMMIT would fail inside roleBlock
 			return text
 		}
 		code = withCodeOfStrings(code)
@@ -99,11 +99,11 @@ func (d *database) foreignChanges(code sqlscan.Tokens) (conditions []string) {
 			if !isLimited {
 				conditions = append(conditions, hasForeign(rest[2:3]))
 			}
-		case t.Is(stringEdge) && changesComputedRole(rest[1:]): // it may be any role that the block names
+		case t.Is(stringEdge) && changesComputedRole(rest[1:]): // the role is computed at run time, so check each role that the block names
 			const namesForeignRole = "EXISTS (SELECT FROM pg_roles WHERE " + isNamed + " AND NOT " + isTestRole + ")"
 			conditions = append(conditions, namesForeignRole, fmt.Sprint(code.Has(ownRole...)))
 		case t.Is("GRANT", "REVOKE"):
-			if roles, members := membership(rest); members != nil { // a membership ends when either role is dropped
+			if roles, members := membership(rest); members != nil { // allowed if either side is a test role, whose drop ends the membership
 				conditions = append(conditions, hasForeign(roles)+" AND "+hasForeign(members))
 			}
 		}
@@ -125,8 +125,9 @@ func hasForeign(roles sqlscan.Tokens) string {
 	return "EXISTS (SELECT FROM pg_roles WHERE rolname IN (" + strings.Join(names, ", ") + ") AND NOT " + isTestRole + ")"
 }
 
-// roleBlock is the format of a PL/pgSQL block that runs a statement about roles, and marks the
-// roles that the statement creates. The format's arguments are:
+// roleBlock is the format of a PL/pgSQL block that runs a statement about roles, and marks each
+// role that the statement creates with [roleComment], so that the role is dropped after the tests.
+// The format's arguments are:
 //
 //   - the statement, as an SQL literal;
 //   - an SQL condition under which the block raises an error instead;

@@ -110,7 +110,7 @@ func changesComputedRole(code sqlscan.Tokens) bool {
 func (d *database) limitRoleStatements(tokens sqlscan.Tokens, stringsAreCode bool) string {
 	edited := slices.Clone(tokens)
 	var code sqlscan.Tokens
-	var at []int // at[i] is the index in edited of code[i]
+	var at []int // at[i] is the index of code[i] in tokens, which also has blanks
 	for i, t := range tokens {
 		if !t.IsBlank() {
 			code = append(code, t)

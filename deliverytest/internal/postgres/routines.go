@@ -48,8 +48,8 @@ func readRoutines(db *sql.DB) (routines, error) {
 	return r, rows.Err()
 }
 
-// with returns r plus the routines that a request defines, as a program does that migrates its own
-// database. It does not change r.
+// with returns r plus the functions and procedures that the SQL in code creates, for example when a
+// program migrates its own database. It does not change r.
 func (r routines) with(code sqlscan.Tokens) routines {
 	if !code.Has("FUNCTION", "PROCEDURE") {
 		return r

@@ -46,7 +46,7 @@ func bodyOf(code sqlscan.Tokens) sqlscan.Tokens {
 	inBody := false
 	for i, t := range code {
 		startsBody := code.At(i-1).Is("DO", "AS") || code.At(i-2).Is("LANGUAGE")
-		inBody = t.Kind == sqlscan.String && (startsBody || inBody) // the server joins adjacent strings
+		inBody = t.Kind == sqlscan.String && (startsBody || inBody) // the body may be several adjacent strings, which PostgreSQL joins
 		if inBody {
 			body.WriteString(t.Value())
 		}

@@ -125,7 +125,7 @@ func (s *session) serve() {
 	s.server.SetReadDeadline(time.Now().Add(10 * time.Second))
 	<-s.responsesEnded
 	s.isInTx.Store(false)
-	s.expect(s.housekeeping(), "") // tells the engine that any open transaction has ended
+	s.expect(s.housekeeping(), "") // a dummy request, whose response tells the engine that no transaction is open
 	for len(s.pending) > 0 {
 		s.reportResponse(last)
 		last.Remark = ""
@@ -172,7 +172,7 @@ func (s *session) readStartup(from *bufio.Reader) (startup []byte, isOwn bool, e
 		switch database := parameter(startup[8:], "database"); {
 		case database == s.proxy.name:
 			return startup, false, nil
-		case strings.HasPrefix(database, testdb.NameStart): // the client belongs to an earlier run that had the same port
+		case strings.HasPrefix(database, testdb.NameStart): // a client left over from an earlier run, whose proxy had this port
 			return nil, false, io.EOF
 		case s.proxy.isStandIn.Load():
 			return s.proxy.ownStartup(startup), true, nil
@@ -411,7 +411,7 @@ func (s *session) carryResponses(from *bufio.Reader) string {
 			_, text, _ := strings.Cut(string(m), "\x00M")
 			text, _, _ = strings.Cut(text, "\x00")
 			switch {
-			case !isReady: // the login has failed, which the service would take for an injected fault
+			case !isReady: // the login has failed; end the run, or the error would look like an injected fault
 				s.proxy.gate.Refuse("PostgreSQL refuses a connection: " + text)
 			case text != op.InjectedFailure:
 				response.Remark = "PostgreSQL responds: " + text

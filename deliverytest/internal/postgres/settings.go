@@ -27,7 +27,7 @@ func readSettings(db *sql.DB) (statements [][2]string, err error) {
 		isList := name == "search_path" || name == "temp_tablespaces" || strings.HasSuffix(name, "_preload_libraries")
 		if !isList {
 			value = pq.QuoteLiteral(value)
-		} else if value == `""` { // a list's names are quoted already, but SQL allows no empty name
+		} else if value == `""` { // list values come quoted, but an empty list comes as "", which SQL rejects
 			value = "''"
 		}
 		statements = append(statements, [2]string{"ALTER " + role + "DATABASE ", " SET " + pq.QuoteIdentifier(name) + " = " + value})

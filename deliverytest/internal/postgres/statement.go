@@ -12,8 +12,9 @@ import (
 
 // This file says what an SQL request does, as far as its text tells.
 
-// schemaWork matches the text, without values, of the statements that migration tools send only to
-// PostgreSQL.
+// schemaWork matches the PostgreSQL-specific statements that count as part of a migration: COMMENT,
+// DO, and queries for the catalog or the current database or schema. It is applied to a statement's
+// text without values.
 var schemaWork = regexp.MustCompile(`(?i)^(?:COMMENT|DO)\b|pg_catalog|^SELECT current_(?:database|schema)`)
 
 // describe returns what the engine must know about a request to inject faults, such as its name and

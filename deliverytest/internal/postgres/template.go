@@ -211,7 +211,7 @@ func (t *template) keep(c *database) (isKept bool) {
 	default:
 		return false
 	}
-	if t.lastValues != nil && t.refill(c) == nil { // after any error, the next run gets a new copy
+	if t.lastValues != nil && t.refill(c) == nil { // if the reset fails, the next run gets a newly created database
 		isKept = t.refilled.Put(c.server.newDatabase(c.name, c.db))
 	}
 	if !isKept {
@@ -284,7 +284,7 @@ func (t *template) refillTables(tx *sql.Tx, stale []relation) error {
 	var disable, enable string
 	rows := 0
 	for i, r := range stale {
-		array, canRefill := t.arrays[r.oid] // a changed system catalog cannot be refilled
+		array, canRefill := t.arrays[r.oid] // only tables with saved initial rows can be reset, never a system catalog
 		rows += r.count
 		if !canRefill || rows > maxRefillRows {
 			return errNoRefill

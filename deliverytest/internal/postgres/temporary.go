@@ -45,8 +45,9 @@ func startTemporary() (string, error) {
 	if found == "" {
 		return "", errors.New("PostgreSQL's initdb was not found, and " + Variable + " is not set. " + howToStart)
 	}
-	// After SIGQUIT, PostgreSQL exits at once but still frees its shared memory. If the watchdog is
-	// killed too, PostgreSQL exits by itself once a later test has removed its directory.
+	// A watchdog shell stops PostgreSQL with SIGQUIT when the test binary ends. PostgreSQL then
+	// exits at once but still frees its shared memory. If the watchdog is killed too, PostgreSQL
+	// exits by itself once a later test has removed the server's directory.
 	server, err := temporary.New(temporary.Config{Kind: "postgres", User: "postgres", Signal: "QUIT"})
 	if errors.Is(err, temporary.ErrNoUser) {
 		return "", errors.New("PostgreSQL does not run as root, and there is no user postgres or nobody. " + howToStart)

@@ -189,7 +189,7 @@ func (n *Network) listen(a Address) string {
 	switch a.Network {
 	case "tcp":
 		return fmt.Sprint("127.0.0.1:", n.owner.Listen(a.Port))
-	case "udp": // Any port will do, since only replies are sent to this socket.
+	case "udp": // The program only gets replies on a UDP socket, so any free port will do.
 		return "127.0.0.1:0"
 	case "unix":
 		n.mu.Lock()

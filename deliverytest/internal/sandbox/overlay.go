@@ -71,8 +71,8 @@ var declaration = regexp.MustCompile(`(?m)^func (?:\((?:\w+ )?\*?(\w+)\) )?(\w+)
 
 // patch adds the patched source of the standard package p to files, which maps paths to contents.
 // It adds the hook file, and each file of p that declares a function which the hook replaces. The
-// original function gets the prefix "open_". That moves no line, and the hook's call of the
-// original lets the compiler check that the signature still fits.
+// original function is renamed with the prefix "open_", which keeps the file's line numbers. The
+// hook calls the renamed function, so the build fails if a Go release changes its signature.
 func (p Package) patch(files map[string][]byte) error {
 	hook, err := hooks.ReadFile("hook/" + path.Base(p.ImportPath) + ".go.txt")
 	if err != nil {

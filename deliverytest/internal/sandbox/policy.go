@@ -100,8 +100,8 @@ type Policy struct {
 	// Settings holds the program's environment variables and arguments. The program may connect to
 	// a local address that the test has passed in one of them.
 	Settings []string
-	// Own returns the real address of the stubbed HTTP API, proxy or program of the test that the
-	// TCP address a stands for, or "" if there is none.
+	// Own returns the address to connect to if the TCP address a belongs to something that the test
+	// runs: a stubbed HTTP API, a proxy or a program. Otherwise it returns "".
 	Own func(a Address) string
 	// Usual returns the address of the test's server whose default port is the port of a, such as
 	// the test's PostgreSQL for port 5432, or "" if there is none.
@@ -173,7 +173,7 @@ func (p *Policy) settingsHaveAddress(a Address) bool {
 		})
 	}
 	path, err := regexp.Compile(`(?:^|[=:(,]|://)` + regexp.QuoteMeta(a.Host) + `(?:$|[?),:])`)
-	if err != nil { // The path is not valid UTF-8.
+	if err != nil { // The socket's path, a.Host, is not valid UTF-8.
 		return false
 	}
 	return slices.ContainsFunc(p.Settings, path.MatchString)
