@@ -32,8 +32,8 @@ type schema struct {
 
 // A definition holds the two statements that create a view, a trigger or a routine.
 type definition struct {
-	// modes is a SET statement that restores the SQL mode and the collation with which the object
-	// was created.
+	// modes is a SET statement that restores the SQL mode and the collation with which the view,
+	// trigger or routine was created.
 	modes string
 	// text is the object's CREATE statement.
 	text string

@@ -60,8 +60,8 @@ type server struct {
 	flavor flavor
 	// databases names and drops the test's databases.
 	databases *testdb.Registry
-	// opened is the time at which the test began to connect. The test has built its messages before
-	// then, so a time that a message has taken from the clock is earlier.
+	// opened is the time just before the test connected to the server. The test has built its
+	// messages by then, so any result of time.Now in a message is earlier than opened.
 	opened time.Time
 	// admin is the library's own connection pool. Its connections have no default database.
 	admin *sql.DB
@@ -145,7 +145,8 @@ func (s *server) prepare() error {
 // message suggests.
 func (s *server) account() string {
 	account := s.config.User + "@%"
-	_ = s.admin.QueryRow("SELECT CURRENT_USER()").Scan(&account) // after an error, the guess above is good enough
+	// If the query fails, the configured user with the host % is good enough for an error message.
+	_ = s.admin.QueryRow("SELECT CURRENT_USER()").Scan(&account)
 	at := strings.LastIndexByte(account, '@')
 	return "'" + account[:at] + "'@'" + account[at+1:] + "'"
 }

@@ -32,8 +32,9 @@ import (
 // has gone.
 const cleanupTimeout = 10 * time.Second
 
-// A session is one client's connection through the proxy to the MySQL server. Other goroutines than
-// the session's own may use only the fields from proxy to sent.
+// A session is one client's connection through the proxy to the MySQL server. Only the first group
+// of fields (proxy, id, socket, holdsState, isInTx and sent) may be used outside the goroutine that
+// serves the session.
 type session struct {
 	// proxy is the proxy that has accepted the connection.
 	proxy *proxy
@@ -79,12 +80,12 @@ type statementID uint32
 // rewritten it.
 type request struct {
 	// operation describes the request to the engine, for example as a write named "UPDATE orders".
-	// It has only what the text tells, and nothing that depends on the session's state.
+	// It is derived from the SQL text alone, not from session state such as an open transaction.
 	operation op.Operation
 	// parts holds the request's statements.
 	parts []part
-	// names lists all names in the request if the request may write, and so includes the tables
-	// that it writes to directly. It is nil if the request does not write.
+	// names lists every word and quoted identifier in the SQL if the request may change rows, and
+	// is nil otherwise. The list thus includes each table that the request writes to directly.
 	names []string
 	// sql is the text that the server gets.
 	sql string
@@ -246,7 +247,9 @@ func (s *session) operationFor(r *request) op.Operation {
 	}
 	if isAlone && s.status.has(autocommit) {
 		e := effectOf(r.parts, func() []routine {
-			if l, err := s.proxy.currentLayout(); err == nil { // a later call of Rows reports any error
+			// If the schema cannot be read, assume that it has no routines. [database.Rows] reports
+			// the error when it reads the schema for a snapshot.
+			if l, err := s.proxy.currentLayout(); err == nil {
 				return l.routines
 			}
 			return nil
@@ -321,7 +324,8 @@ func (s *session) run(r *request, payload []byte) (*response, error) {
 // request in payload. It rolls the transaction back if rollsBack is true. It returns the error
 // response a, with the session's transaction state filled in.
 func (s *session) fail(payload []byte, a *response, rollsBack bool) (_ *response, err error) {
-	if command(payload[0]) == comExecute { // discard any long parameter values that the client has already sent
+	if command(payload[0]) == comExecute {
+		// Discard any parameter values that the client has sent ahead with COM_STMT_SEND_LONG_DATA.
 		_, err = s.ask(comResetStatement.with(string(payload[1:5])))
 	}
 	if rollsBack && err == nil {
@@ -349,7 +353,8 @@ func (s *session) hold(r *request, payload []byte, after op.After) error {
 	if verdict == op.Cut {
 		return net.ErrClosed
 	}
-	if verdict == op.Fail { // the write commits, but the client misses its response
+	if verdict == op.Fail {
+		// Inject an ambiguous failure: the client is disconnected, but its write still commits.
 		op.Reset(s.socket)
 	}
 	after = s.housekeeping()
@@ -365,7 +370,9 @@ func (s *session) hold(r *request, payload []byte, after op.After) error {
 // If err is not nil, the response is incomplete and the session ends.
 func (s *session) finish(after op.After, a *response, err error) error {
 	if err != nil {
-		s.server.Close() // the rest of the response could be taken for the next response
+		// Close the connection, so that the unread rest of this response is not mistaken for the
+		// response to a later request.
+		s.server.Close()
 		after(op.Response{HasFailed: true, Remark: a.Remark})
 		if a.HasFailed {
 			s.reply(a)

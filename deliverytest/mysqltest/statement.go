@@ -25,9 +25,10 @@ var (
 	housekeeping = regexp.MustCompile(`(?i)^(?:(?:SELECT|DO) (?:(?:\?|@@[\w.]+|(?:VERSION|DATABASE|CONNECTION_ID)\(\))(?: AS \S+)?(?: ?, ?)?)+(?: LIMIT \?)?|(?:SET|SHOW|USE)\b[^;]*)?[; ]*$`)
 )
 
-// code returns the tokens from which a request gets its name, such as "UPDATE orders", and its text
-// without values. Each value has become a question mark, names have standard double quotes, and the
-// words that could be taken for a table are gone.
+// code returns a normalized copy of the tokens of s, from which the request gets its name, such as
+// "UPDATE orders", and its text without values. Each value becomes a question mark, and quoted
+// names get standard double quotes. IGNORE, LOW_PRIORITY and DUAL are removed or replaced, because
+// they could be mistaken for the name of a table.
 func (s script) code() sqlscan.Tokens {
 	code := slices.Clone(sqlscan.Tokens(s))
 	for i, t := range s {
@@ -86,16 +87,17 @@ func (s script) describe() op.Operation {
 	described := statement.Describe(sqlscan.Tokens(s), code)
 	described.Shape = withoutLists(described.Shape)
 	if described.Kind == op.Begin {
-		described.Name = op.Name{Verb: "BEGIN"} // START TRANSACTION gets the name that PostgreSQL's drivers give it
+		// Name START TRANSACTION as BEGIN too, so that the name is the same as with PostgreSQL.
+		described.Name = op.Name{Verb: "BEGIN"}
 	} else if len(parts) == 1 && parts[0].verb() == "REPLACE" {
 		described.Kind = op.Write
 	}
 	return described
 }
 
-// setsFromData reports whether p is a SET statement that does real work, and so may get a fault: it
-// has a subquery, takes or releases a named lock, or runs another statement, as MariaDB's SET
-// STATEMENT does.
+// setsFromData reports whether p is a SET statement that has a subquery, takes or releases a named
+// lock, or runs another statement, as MariaDB's SET STATEMENT does. Unlike a SET that only changes
+// a setting, such a statement may get a fault.
 func setsFromData(p part) bool {
 	return p.verb() == "SET" && (p.has("FROM", "GET_LOCK", "RELEASE_LOCK") || p.at(1).Is("STATEMENT"))
 }
@@ -104,8 +106,8 @@ var (
 	// writeVerbs lists the first words of the statements that change rows.
 	writeVerbs = []string{"INSERT", "UPDATE", "DELETE", "REPLACE", "LOAD"}
 	// readVerbs lists the first words of the statements that normally neither write nor end a
-	// transaction. The exceptions are a call of a routine, and a write inside WITH or SET; see
-	// [part.writesItself].
+	// transaction. Such a statement can still write if it calls a stored function, or if it has a
+	// form such as WITH ... UPDATE or SET STATEMENT ... FOR DELETE; see [part.writesItself].
 	readVerbs = []string{"SELECT", "WITH", "VALUES", "TABLE", "DO", "SET", "SHOW", "USE"}
 	// controlVerbs lists the first words of the statements that control transactions and table
 	// locks.
@@ -155,14 +157,15 @@ func mayCommit(body string) bool {
 type effect int
 
 const (
-	// noWrite is the effect of a request that only reads, changes the schema, or leaves a
-	// transaction open.
+	// noWrite means that a request commits no change to rows: it only reads, changes the schema, or
+	// leaves a transaction open.
 	noWrite effect = iota
-	// plainWrite is the effect of a request that may write, and would behave the same inside a
-	// transaction. The proxy can pause such a request before its commit.
+	// plainWrite means that a request may write, and would behave the same inside a transaction.
+	// The proxy can therefore wrap the request in a transaction, and pause before the commit.
 	plainWrite
-	// atomicWrite is the effect of a request that may write, and has a commit of its own. The proxy
-	// cannot pause such a request before that commit.
+	// atomicWrite means that a request may both write and commit explicitly, as in "INSERT ...;
+	// COMMIT" or a call of a procedure that commits. The proxy cannot pause between the write and
+	// the commit.
 	atomicWrite
 )
 

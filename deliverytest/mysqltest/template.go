@@ -25,8 +25,8 @@ import (
 // outcome of a race.
 
 // A template holds what [database.Freeze] has read from the database that the test's Setup function
-// has filled, in order to create a copy for each run and to reset used copies. Only the fields used
-// and copied change afterwards.
+// has filled, in order to create a copy for each run and to reset used copies. After Freeze, only
+// template.used and template.copied change.
 type template struct {
 	// source is the database that the test's Setup function has filled. Each run's database gets
 	// its rows from there.
@@ -40,11 +40,11 @@ type template struct {
 	next counters
 	// rows holds the rows with which each run starts, as JSON objects, keyed by the table's name.
 	rows map[string][]string
-	// aliases holds the names by which the test's Setup function has called the database, such as
-	// "shop".
+	// aliases holds the database names, such as "shop", that the SQL of the test's Setup function
+	// has used. In a run, the proxy treats each of these names as the name of the run's database.
 	aliases aliases
-	// indirect has a key, in lower case, for each name in a trigger, a routine or a view. A
-	// statement can write to a table with such a name without naming the table.
+	// indirect holds, in lower case, every word and quoted identifier in the SQL of the triggers,
+	// routines and views. A table listed here may be changed by a statement that does not name it.
 	indirect map[string]bool
 
 	// used holds the databases of finished runs, which can be reset and used for other runs.
@@ -52,14 +52,15 @@ type template struct {
 
 	// mu guards copied.
 	mu sync.Mutex
-	// copied is the schema as it was read from the first database that was created for a run, or
-	// nil before then. A used database is compared with it, because the server may format a copy's
-	// CREATE statements differently from the original's.
+	// copied is the schema of the first run's database, read when that database was new, or nil
+	// before then. To detect a schema change, a finished run's database is compared with copied
+	// rather than with source, whose CREATE statements the server may format differently.
 	copied *schema
 }
 
 // Freeze makes d the template of which each run gets a copy, after the test's Setup function has
-// filled d. It may sleep for a second or so; see [template.firstOwnSecond].
+// filled d. It may sleep for a second or so, until a time that a run stores in whole seconds cannot
+// equal a time from Setup or from the test's messages; see [template.firstOwnSecond].
 func (d *database) Freeze() (err error) {
 	t := &template{source: d, aliases: d.currentAliases(), indirect: map[string]bool{}}
 	t.rows, err = d.Rows()
@@ -89,11 +90,11 @@ func (d *database) Freeze() (err error) {
 	return nil
 }
 
-// firstOwnSecond returns the earliest time at which runs may start, if the schema has a time column
-// without fractions of a second. From that time on, the clock gives such a column a value that
-// differs from the times in the rows from the test's Setup function and in the test's messages.
-// Those times are never shifted, so a lease with an equal value would never expire. The result is
-// the zero time if no such column exists.
+// firstOwnSecond returns the earliest time at which runs may start, or the zero time if no time
+// column is limited to whole seconds. From then on, the current time, stored in such a column,
+// differs from every time in the rows from the test's Setup function and in the test's messages.
+// That matters because [database.ShiftTimes] leaves values equal to a time from Setup or a message
+// unchanged, so a lease with such a value would never expire.
 func (t *template) firstOwnSecond(now time.Time) (first time.Time) {
 	for _, tab := range t.layout.tables {
 		if tab.names(func(c column) bool { return c.isTime() && c.precision == 0 }) != "" {
@@ -104,7 +105,9 @@ func (t *template) firstOwnSecond(now time.Time) (first time.Time) {
 		return first
 	}
 	for _, second := range []time.Time{now.Truncate(time.Second), now.Round(time.Second)} {
-		text := second.UTC().Format(":04:05") // minutes and seconds are equal in all time zones with a whole-hour offset
+		// Search the rows for the minute and second only, which are the same in all time zones with
+		// a whole-hour offset.
+		text := second.UTC().Format(":04:05")
 		for _, rows := range t.rows {
 			if !second.Before(first) && slices.ContainsFunc(rows, func(row string) bool { return strings.Contains(row, text) }) {
 				first = second.Add(time.Second)
@@ -170,7 +173,8 @@ func (t *template) copiedSchema() *schema {
 }
 
 // adopt records that the run's database c is a copy of t.source, and returns c. It gives c the
-// original's list of schema objects, and the names by which the service calls the original.
+// template's list of schema objects, and the database names, such as "shop", that the proxy must
+// treat as the name of c.
 func (t *template) adopt(c *database) *database {
 	c.origin = t
 	c.layout = t.layout

@@ -62,7 +62,8 @@ func startProgram(program string) (string, error) {
 		return "", err
 	}
 	t, err := newTemporaryServer(program, "mysql")
-	if err != nil { // only the current user may have access to the program
+	if err != nil {
+		// The account mysql may lack permission to run the program, so try the current user.
 		t, err = newTemporaryServer(program, "")
 	}
 	if err != nil {
@@ -82,7 +83,7 @@ type temporaryServer struct {
 	program string
 	// flavor says whether the program is MySQL or MariaDB.
 	flavor flavor
-	// isRoot is true if the program runs as root, which it does only if an option asks for that.
+	// isRoot is true if the server runs as root, in which case it needs the option --user=root.
 	isRoot bool
 }
 

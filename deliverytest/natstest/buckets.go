@@ -61,7 +61,8 @@ func (s *server) readBucket(name string) (map[string]any, error) {
 		case err != nil:
 			return nil, err
 		case m.Header.Get("KV-Operation") == "" && m.Header.Get("Nats-Marker-Reason") == "":
-			// A message with either header would mark the key as deleted or expired.
+			// The key has a value: KV-Operation would mark it as deleted, and Nats-Marker-Reason as
+			// expired.
 			values[strings.TrimPrefix(subject, bucketPrefix+name+".")] = valueOf(m.Data)
 		}
 	}
@@ -125,6 +126,8 @@ func (x *connection) connectToBuckets() (disconnect func(), err error) {
 func (x *connection) mirror(pkt packet) {
 	isInboxSub := pkt.verb == "SUB" && len(pkt.args) > 0 && isInboxFilter(pkt.args[0])
 	if x.toBuckets != nil && (pkt.verb == "CONNECT" || pkt.verb == "UNSUB" || isInboxSub) {
-		x.toBuckets.Write(pkt.raw) // If this write fails, the next request about a bucket fails too.
+		// A write error is ignored, because the client's next request about a bucket then fails
+		// too.
+		x.toBuckets.Write(pkt.raw)
 	}
 }

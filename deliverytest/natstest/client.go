@@ -67,8 +67,9 @@ type client struct {
 	// create the stream.
 	creators map[string]int
 
-	// cut is the number of connections that the process had made when the test simulated a restart
-	// of the server. It is reset to 0 when a later connection has restored the subscriptions.
+	// cut is nonzero while the test waits for the process to reconnect after a simulated restart of
+	// the server. It is the number of connections that the process had made before the restart, and
+	// is reset to 0 when a newer connection has subscribed again or has published.
 	cut int
 
 	// hasLeft is true after the process has ended.
@@ -201,7 +202,9 @@ func (c *client) send(m Message, body string) (missing string, err error) {
 		message.Header.Set(name, value)
 	}
 	c.mu.Lock()
-	hasLeft := c.hasLeft // A process that has ended may have deleted its consumer.
+	// After the process has ended, publish with JetStream even if no consumer takes the subject,
+	// because the process may have deleted its consumer.
+	hasLeft := c.hasLeft
 	c.mu.Unlock()
 	if !hasLeft && !slices.ContainsFunc(readers, func(r reader) bool { return r.takes(m.Subject) }) {
 		return c.sendDirectly(message)
@@ -215,8 +218,9 @@ func (c *client) send(m Message, body string) (missing string, err error) {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	// After the process has ended, the sequence number is not recorded, because a consumer that is
-	// created later may never get the message.
+	// Record the message's stream sequence number, so that the test waits for its delivery. Skip
+	// the number if the process has ended, because a consumer that is created later may never get
+	// the message.
 	if !hasLeft {
 		c.testSequences[m.Subject] = stored.Sequence
 	} else {
@@ -251,8 +255,9 @@ func (c *client) Unacknowledged() (string, error) {
 	defer c.mu.Unlock()
 	for _, subject := range slices.Sorted(maps.Keys(c.testSequences)) {
 		takes := func(r reader) bool { return r.takes(subject) }
-		// The consumer's count of pending messages lags behind the confirmation of a publish, so
-		// the sequence numbers are compared too.
+		// isBehind reports whether a consumer has yet to deliver the test's last message to
+		// subject. NumPending alone is not enough, because it may still be 0 just after a publish
+		// is confirmed.
 		isBehind := func(r reader) bool { return r.takes(subject) && r.Delivered.Stream < c.testSequences[subject] }
 		switch {
 		case !slices.ContainsFunc(readers, takes) && !c.listensTo(subject):
@@ -277,7 +282,8 @@ func (c *client) Expire() {
 	c.mu.Unlock()
 	for subject := range held {
 		c.skip(c.ackWait(subject))
-		// If this publish fails, Unacknowledged goes on reporting the message.
+		// Ask for the redelivery. If this publish fails, the message stays unacknowledged, which
+		// [client.Unacknowledged] reports to the test engine.
 		c.admin.Publish(subject, []byte("-NAK"))
 	}
 }
@@ -293,7 +299,8 @@ var _ op.Restarter = (*client)(nil)
 
 // Restart implements [op.Restarter]. It deletes each stream that the service has created with
 // memory storage and only one replica, since a restart of the server loses such a stream. Key-value
-// buckets are kept.
+// buckets are kept. own is the number of initial connections that the test made rather than the
+// service; streams created on them are kept too. lost names the deleted streams for the trace.
 func (c *client) Restart(own int) (lost string, err error) {
 	streams, err := c.streams()
 	for _, s := range streams {
@@ -319,7 +326,7 @@ func (c *client) Restart(own int) (lost string, err error) {
 // up on the message. It returns 0 if there is no limit.
 func (c *client) limitOf(subject string) int {
 	if _, r := parseAckSubject(subject); r != nil {
-		// The error is ignored here, because Unacknowledged reports it.
+		// A failed lookup is ignored: [client.Unacknowledged] repeats it and returns the error.
 		if info, _ := c.describe(consumer{r[streamWord], r[consumerWord]}); info != nil {
 			return max(0, info.Config.MaxDeliver)
 		}

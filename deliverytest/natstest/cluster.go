@@ -19,13 +19,16 @@ type cluster struct {
 	// mu guards the fields below.
 	mu sync.Mutex
 
-	// numbers holds the stream sequence number that clients are shown for each message.
+	// numbers maps each message to the stream sequence number that the proxy puts in its
+	// deliveries, which may differ from the number under which a server has stored the message.
 	numbers map[identity]uint64
 
-	// isShown holds the sequence numbers that have been shown to a client for some message.
+	// isShown holds the stream sequence numbers that the proxy has put in deliveries, so that no
+	// two different messages get the same number.
 	isShown map[position]bool
 
-	// last holds, for each stream, the highest sequence number that a client has been shown.
+	// last holds, for each stream, the highest sequence number that the proxy has put in a
+	// delivery.
 	last map[string]uint64
 }
 

@@ -11,8 +11,9 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 )
 
-// This file makes the test's duplicate messages look like real redeliveries, and accounts for the
-// waits that the test skips, such as a consumer's AckWait before a redelivery.
+// This file makes the test's duplicate messages look like real redeliveries. When the test skips a
+// wait, such as a consumer's AckWait, it also expires the deduplication IDs that a stream would
+// have forgotten during the wait.
 
 // hiddenID replaces the header name Nats-Msg-Id on the server when a stream must not deduplicate a
 // message. That is the case for a duplicate that stands for a redelivery, and for a publish that
@@ -100,10 +101,12 @@ type content struct {
 // has sent with an ID is identified by its stream and content, so that its duplicates have the same
 // identity. Any other message is identified by its server and position.
 type identity struct {
-	// position is the message's stream and sequence number. The number is 0 if content is set.
+	// position is the message's stream and sequence number. The number is 0 for a message that the
+	// test has sent with the header Nats-Msg-Id, so that its duplicates have the same identity.
 	position
 
-	// server is the server that stores the message. It is nil if content is set.
+	// server is the server that stores the message. It is nil for a message that the test has sent
+	// with the header Nats-Msg-Id, so that a duplicate on another server has the same identity.
 	server *server
 
 	// content holds the subject, ID and body of a message that the test has sent with the header
@@ -112,9 +115,9 @@ type identity struct {
 }
 
 // shownAckSubject returns the acknowledgement subject that the client gets for the delivery pkt, in
-// place of the server's subject. Clients read the stream sequence number from that subject. A
-// duplicate is shown the sequence number of its first delivery, and different messages are shown
-// different numbers. The revision numbers of key-value buckets are not changed.
+// place of the server's subject. Clients read the stream sequence number from that subject, so
+// shownAckSubject rewrites the number: a duplicate gets the number of its first delivery, and
+// different messages get different numbers. The revision numbers of key-value buckets are kept.
 func (c *client) shownAckSubject(pkt packet, subject string) string {
 	prefix, r := parseAckSubject(subject)
 	if r == nil || strings.HasPrefix(pkt.args[0], "$") {
@@ -137,9 +140,10 @@ func (c *client) shownAckSubject(pkt packet, subject string) string {
 	return shown
 }
 
-// number returns the sequence number that clients are shown for the message who, which is stored at
-// the position at. The result is the real sequence number, unless that number has been shown for
-// another message, or the message has been shown another number before.
+// number returns the stream sequence number that the proxy puts in each delivery of the message
+// identified by who, which a server has stored at the position at. A message keeps the number of
+// its first delivery. That is at.sequence or, if another message already has at.sequence, one more
+// than the highest number given out for the stream.
 func (c *cluster) number(who identity, at position) uint64 {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -194,7 +198,7 @@ func (s *server) ackWait(subject string) time.Duration {
 	if r == nil {
 		return 0
 	}
-	// The error is ignored here, because Unacknowledged reports it.
+	// A failed lookup is ignored: [client.Unacknowledged] repeats it and returns the error.
 	info, _ := s.describe(consumer{r[streamWord], r[consumerWord]})
 	if info == nil {
 		return 0

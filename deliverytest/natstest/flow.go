@@ -18,8 +18,9 @@ import (
 // must not reach its own consumers. The proxy does not forward a publish to a subject in StopAt,
 // and confirms the publish itself, as the stream would.
 //
-// The message cannot go to the server, because a stream cannot hide a message from its consumers,
-// and dropping the deliveries in the proxy would falsify the consumers' counts.
+// The message cannot go to the server, because a stream cannot hide a message from its consumers.
+// If the proxy dropped the deliveries instead, the server would still count the message as pending
+// or unacknowledged for each consumer.
 
 // A flow holds what a server needs to confirm the publishes that the test option StopAt withholds
 // from a stream. It is guarded by server.mu.
@@ -43,7 +44,8 @@ func newFlow() flow {
 
 // A first records the first message that was published to a stream with a certain deduplication ID.
 type first struct {
-	// sequence is the sequence number in the message's confirmation.
+	// sequence is the stream sequence number that the publisher was told for the first message. The
+	// proxy repeats the number when it confirms a duplicate.
 	sequence uint64
 
 	// at is when the message was published.
@@ -78,9 +80,9 @@ func rejects(stream *natsd.StreamDetail, pkt packet) bool {
 }
 
 // pass carries out a publish that gets no fault. It forwards pkt to the server, unless the subject
-// is in the test option StopAt (isStopped) or pkt duplicates a withheld message, in which case the
-// proxy sends the confirmation itself. stream is nil if no stream stores the subject, and pkt then
-// has no reply subject.
+// is in the test option StopAt (isStopped) or pkt duplicates a message that StopAt has withheld. In
+// those cases the proxy sends any confirmation itself. stream is the stream that stores the
+// subject. It may be nil only if pkt has no reply subject, and so needs no confirmation.
 func (x *connection) pass(pkt packet, stream *natsd.StreamDetail, isStopped bool) error {
 	switch {
 	case stream == nil && isStopped:
@@ -125,7 +127,8 @@ func (s *server) admit(stream *natsd.StreamDetail, id string, isStopped bool) (a
 var _ op.SelfConsumer = (*client)(nil)
 
 func (c *client) OwnTopics() []string {
-	streams, _ := c.streams() // If this fails, the run has already reported the error.
+	// The error is ignored, because OwnTopics only adds advice to a run that has already failed.
+	streams, _ := c.streams()
 	c.mu.Lock()
 	subjects := slices.Collect(maps.Keys(c.published))
 	isSelfSubscribed := maps.Clone(c.isSelfSubscribed)

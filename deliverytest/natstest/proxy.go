@@ -252,8 +252,8 @@ func (x *connection) forward(pkt packet) error {
 // subscribe forwards a SUB or UNSUB command, and records the change once the server has carried it
 // out.
 func (x *connection) subscribe(pkt packet) error {
-	// The server reads from the pipe only after it has handled the previous command. So when this
-	// write of a harmless PONG returns, the subscription exists.
+	// Send the command, followed by a harmless PONG. The server reads from the pipe only after it
+	// has handled the previous command, so the SUB or UNSUB is in effect once the PONG is written.
 	if _, err := x.upstream.Write(pkt.raw); err != nil {
 		return err
 	}
@@ -285,7 +285,8 @@ func (x *connection) acknowledge(pkt packet) error {
 		return x.forward(pkt)
 	case "-NAK":
 		x.gate.Note("asks for the message again")
-		// This short delay replaces the delay that the consumer asks for.
+		// If the consumer asks for a delayed redelivery, the proxy asks the server for this short
+		// delay instead, so that the test need not wait.
 		const delay = 200 * time.Millisecond
 		requeue := op.Requeue{Limit: x.limitOf(pkt.args[0]), IsDelayed: rest != ""}
 		if requeue.IsDelayed {
@@ -354,7 +355,9 @@ func (x *connection) deliver(pkt packet) packet {
 	return pkt
 }
 
-// noteMessage records a message from the server that is not the response to a publish.
+// noteMessage handles a message from the server that is not the response to a publish. It adds a
+// delivery to the trace, and records that the message has arrived or awaits an acknowledgement.
+// From a JetStream API response about a push consumer, it records the consumer's delivery subject.
 func (x *connection) noteMessage(pkt packet) {
 	subject := pkt.args[0]
 	reply := strings.Join(pkt.args[min(2, len(pkt.args)):], "")

@@ -31,7 +31,8 @@ func (pkt packet) headers() nats.Header {
 	if len(pkt.header) == 0 {
 		return nil
 	}
-	// DecodeHeadersMsg panics if the version is followed by less than a status code of three digits.
+	// nats.DecodeHeadersMsg panics if "NATS/1.0" is followed by a status of fewer than three
+	// characters, so check the first line of the header block beforehand.
 	firstLine, _, _ := strings.Cut(string(pkt.header), "\n")
 	status := strings.TrimPrefix(strings.TrimSuffix(firstLine, "\r"), "NATS/1.0")
 	if status != "" && len(strings.TrimSpace(status)) < 3 {
@@ -44,14 +45,15 @@ func (pkt packet) headers() nats.Header {
 // message returns the message that the PUB packet pkt publishes. For a write to a key-value bucket,
 // the result has only the bucket's name.
 func (pkt packet) message() op.Message {
-	// The key is left out, because it may differ between runs.
+	// For a write to $KV.BUCKET.KEY, leave out KEY, because it may differ between runs.
 	if bucket := bucketOf(pkt.args[0]); bucket != "" {
 		return op.Message{Topic: bucket}
 	}
 	header := pkt.headers()
 	var others []op.Header
 	for _, name := range slices.Sorted(maps.Keys(header)) {
-		// These headers are instructions for the stream, not data for consumers.
+		// Leave out Nats-Msg-Id and Nats-Expected-*, which are instructions for the stream, not
+		// data for consumers.
 		if name != jetstream.MsgIDHeader && !strings.HasPrefix(name, "Nats-Expected-") {
 			others = append(others, op.Header{Name: name, Value: strings.Join(header[name], ", ")})
 		}
@@ -81,8 +83,8 @@ func (x *connection) publish(pkt packet) error {
 	case reply == "":
 		risk = op.Unconfirmed
 	case stream == nil:
-		// No stream stores the subject, so the server reports "no responders", unless the service
-		// itself serves this request.
+		// No stream stores the subject, so the publisher gets the error "no responders", unless the
+		// service itself subscribes to the subject and replies.
 		x.gate.Note("publishes to " + subject + ", which no stream stores")
 		return x.forward(pkt)
 	case stream.Config.Storage == natsd.MemoryStorage && !s.isReplicated(stream.Name):
@@ -125,7 +127,9 @@ func (x *connection) publish(pkt packet) error {
 		}
 		err = x.pass(pkt, stream, isStopped)
 		switch verdict := after(op.Response{Outcome: success}); verdict {
-		case op.Pass, op.Fail: // There is no response that Fail could withhold.
+		case op.Pass, op.Fail:
+			// op.Fail would withhold the confirmation, but a publish without a reply subject has
+			// none.
 			return err
 		case op.Cut:
 			return net.ErrClosed

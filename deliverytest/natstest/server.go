@@ -38,9 +38,9 @@ type server struct {
 	// mu guards the fields below, and the mutable fields of each [client].
 	mu sync.Mutex
 
-	// testSequences maps each subject to which the test has sent a message to the last such
-	// message's stream sequence number. The number is 0 if no consumer is known to get the message
-	// from a stream.
+	// testSequences maps each subject to which the test has sent a message to the stream sequence
+	// number that a consumer must reach to have delivered the test's messages. The number is 0 if
+	// the test has published with core NATS, or only after the process had ended.
 	testSequences map[string]uint64
 
 	// published holds the subjects to which the processes under test have published.
@@ -91,7 +91,8 @@ func open() (_ op.Server, err error) {
 			err = fmt.Errorf("starting NATS: %w", errors.Join(err, s.Close()))
 		}
 	}()
-	// The limits are huge, because a stream may reserve more space than the test's machine has.
+	// anySize is JetStream's limit for memory and for disk space. It is huge, because a stream may
+	// reserve more space than the test's machine has.
 	const anySize = 1 << 50
 	s.natsd, err = natsd.NewServer(&natsd.Options{
 		DontListen: true,

@@ -49,7 +49,8 @@ func matches(subject string, filters ...string) bool {
 var _ op.Subscriber = (*client)(nil)
 
 func (c *client) UnusedSubscriptions() []string {
-	readers, _ := c.readers() // The error is ignored here, because Unacknowledged reports it.
+	// A failed lookup is ignored: [client.Unacknowledged] repeats it and returns the error.
+	readers, _ := c.readers()
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	pushed := slices.Collect(maps.Values(c.pushes))

@@ -59,12 +59,14 @@ type channel struct {
 	// requests on the channel.
 	isClosing bool
 
-	// isBinding is true while the proxy waits for the broker's response to a declaration that the
-	// proxy has followed with a binding of its own.
+	// isBinding is true while the proxy waits for the broker to confirm a client's queue.declare or
+	// exchange.declare, after which the proxy has sent an extra bind request; see
+	// [connection.thenBind].
 	isBinding bool
 
-	// declared is the broker's response to a declaration. The proxy withholds the response from the
-	// client until the broker has also confirmed the proxy's own binding.
+	// declared is the broker's queue.declare-ok or exchange.declare-ok. The client gets this frame
+	// only when the broker has also confirmed the bind request that the proxy adds to a
+	// declaration.
 	declared *frame
 
 	// confirms records whether the channel is in confirm mode, and which publish waits for the
@@ -74,7 +76,8 @@ type channel struct {
 
 // A consumer is a client's subscription to a queue, made with basic.consume.
 type consumer struct {
-	// queue is the queue's name as the service knows it, without the prefix that the proxy adds.
+	// queue is the queue's name as the service knows it, without the run's unique prefix, which the
+	// name has on the broker.
 	queue string
 
 	// acks is true if the client acknowledges deliveries itself, and false for automatic
@@ -124,8 +127,8 @@ func (c *client) Serve(ctx context.Context, conn net.Conn) {
 	x.upstream.Write(greeting)
 	x.carryRequests()
 
-	// Close the broker's connection in the orderly way. The broker's response then shows that the
-	// broker has handled all earlier requests.
+	// Disconnect the client, then send connection.close to the broker and wait for its response,
+	// which shows that the broker has handled all earlier requests.
 	conn.Close()
 	x.limitWait()
 	x.request(call(connectionClose).short(200).shortString("").long(0).on(0))
@@ -137,8 +140,8 @@ func (c *client) Serve(ctx context.Context, conn net.Conn) {
 	}
 }
 
-// limitWait gives the broker ten more seconds on this connection, so that the proxy cannot wait
-// forever after the client has gone.
+// limitWait makes reads and writes on the connection to the broker fail ten seconds from now, so
+// that the proxy cannot wait forever after the client has gone.
 func (x *connection) limitWait() { x.upstream.SetDeadline(time.Now().Add(10 * time.Second)) }
 
 // beat sends a heartbeat to the broker every second until the connection ends. The client's own
@@ -252,7 +255,8 @@ func (x *connection) translate(f frame) (response *frame, note string) {
 	case f.kind != methodFrame && ch.hidesContent:
 		return nil, ""
 	case f.kind == headerFrame:
-		// Headers such as x-death contain the real names of queues and exchanges.
+		// Remove the run's unique prefix from the names of queues and exchanges in headers such as
+		// x-death.
 		if h, err := decodeHeader(f.payload); err == nil {
 			h.headers.mapTexts(x.shown)
 			h.headers.showExpiries(func(name string) bool { return x.queues[name] != nil && !x.queues[name].isConsumed })
