@@ -10,9 +10,9 @@ import (
 // standard_conforming_strings = on, with which a backslash escapes only in an E'...' string.
 func Postgres(sql string) Tokens {
 	var tokens Tokens
-	// The server joins two strings that only a line break separates, and reads the second string by
-	// the rules of the first. inherited is the escaping of the string that the next token may
-	// continue.
+	// inherited says what a backslash means in the next string if that string has no prefix.
+	// PostgreSQL joins two strings that only a line break separates, so in a string that follows an
+	// E'...' string, a backslash escapes too.
 	inherited := BackslashIsPlain
 	for sql != "" {
 		t := postgresToken(sql, inherited)
@@ -161,8 +161,8 @@ func (ts Tokens) WithBodies() Tokens {
 	return all
 }
 
-// expectsCode reports whether a string holds code if it follows the tokens in before, which has no
-// blanks.
+// expectsCode reports whether a string literal that follows the tokens in before contains SQL code,
+// as it does after DO, AS or EXECUTE. before must have no white space or comments.
 func expectsCode(before Tokens) bool {
 	back := func(n int) Token { return before.At(len(before) - n) }
 	return back(1).Is("DO", "AS", "EXECUTE") ||

@@ -19,8 +19,8 @@ func isAlphanumeric(c byte) bool { return isLetter(c) || isDigit(c) }
 // isInWord reports whether c can continue an unquoted name, such as price$net.
 func isInWord(c byte) bool { return isAlphanumeric(c) || c == '$' }
 
-// skip returns the index of the first byte of sql, at or after the index from, that matches
-// rejects. It returns len(sql) if there is no such byte.
+// skip returns the index of the first byte of sql, at or after the index from, for which matches
+// returns false. It returns len(sql) if there is no such byte.
 func skip(sql string, from int, matches func(byte) bool) int {
 	for from < len(sql) && matches(sql[from]) {
 		from++

@@ -29,8 +29,8 @@ type protobufField struct {
 func parseProtobuf(body []byte) (fields []protobufField) {
 	const varint, fixed64, sized, fixed32 = 0, 1, 2, 5
 	if len(body) == 0 || body[0] >= ' ' {
-		// A printable first byte means text. A message starts with such a byte only if its fields 1
-		// to 3 are all empty.
+		// Treat a body with a printable first byte as text. A Protocol Buffers message starts with
+		// such a byte only if its fields 1 to 3 are all empty.
 		return nil
 	}
 	number := func() (uint64, bool) {
@@ -145,8 +145,8 @@ func readable(raw []byte) string {
 	return b.String()[1:]
 }
 
-// wordsOf returns the text in which to look for the words of a JSON literal: the content of the
-// literal, made [readable] if it is binary data.
+// wordsOf returns a JSON literal as text that can be split into words. It removes the quotes of a
+// string, and converts binary data to text with [readable].
 func wordsOf(literal string) string {
 	text := unquote(literal)
 	if raw := bytesOf(text); raw != nil {

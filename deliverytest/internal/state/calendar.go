@@ -21,9 +21,9 @@ type calendar struct {
 	now Clock
 }
 
-// isDate reports whether m is a date without a time of day. A golden file stores such a date as it
-// is, because an offset from the time of the run, such as <now+2d>, would not say which day is
-// meant.
+// isDate reports whether m is a date without a time of day. A golden file stores such a date
+// literally and not as a placeholder such as <now+2d>, because the date's distance from now depends
+// on the time of day at which the test runs.
 func (m timestamp) isDate() bool { return m.unit == day }
 
 // storedTimes matches the times in a golden file, both literal times and placeholders such as
@@ -37,9 +37,9 @@ func (c calendar) match(recorded string, parts []*part) {
 	stored := slices.DeleteFunc(storedTimes.FindAllString(recorded, -1), isUUID)
 	slices.Sort(stored)
 	stored = slices.Compact(stored)
-	// A date that is computed from the current time may, a day later, equal another date in the
-	// golden file by chance. So if every time can be explained as having moved with the clock, that
-	// explanation wins.
+	// moved returns the index of the golden file's time that equals p after advancing with the
+	// clock, or -1. If all times of the field have such a match, these matches are preferred to
+	// equal texts: a computed date may, a day later, equal another stored date by chance.
 	moved := func(p *part) int {
 		if i := slices.Index(stored, p.placeholder); i >= 0 {
 			return i
@@ -59,8 +59,9 @@ func (c calendar) match(recorded string, parts []*part) {
 	}
 }
 
-// hasMoved reports whether the time p of the current run is what stored, a time or a placeholder in
-// the golden file, has become if the service computes it from the current time.
+// hasMoved reports whether p, a time in the current run, matches stored, a time or a placeholder in
+// the golden file, on the assumption that the service computes both from the clock. For example, a
+// date matches if it is three days later than stored and the file is three days old.
 func (c calendar) hasMoved(stored string, p *part) bool {
 	if offset, form, ok := offsetOf(stored); ok {
 		return form == p.form && c.hasOffset(p, offset)
@@ -99,9 +100,10 @@ func (m timestamp) wall(zone time.Duration) time.Time {
 	return m.at
 }
 
-// follows reports whether a value that was a when the clock showed from can be b when the clock
-// shows to, because the value advances in whole minutes, hours, days, weeks, months or years. For
-// example, "next Monday" advances in whole weeks.
+// follows reports whether a service that computed the time a when the clock showed from could
+// compute the time b when the clock shows to. It considers times that advance with the clock in
+// whole minutes, hours, days, weeks, months or years. For example, "next Monday" advances in whole
+// weeks.
 func follows(a, b, from, to time.Time) bool {
 	const week = 7 * day
 	// Allow an hour of difference, since daylight saving time may have begun or ended.
@@ -120,7 +122,7 @@ func follows(a, b, from, to time.Time) bool {
 		a.Add(to.Truncate(week).Sub(from.Truncate(week))),                   // weeks from Monday
 		a.Add(to.Add(day).Truncate(week).Sub(from.Add(day).Truncate(week))), // weeks from Sunday
 		a.AddDate(0, months, 0),
-		a.Add(day).AddDate(0, months, 0).Add(-day), // the last day of a month
+		a.Add(day).AddDate(0, months, 0).Add(-day), // the last day of a month stays the last day
 		a.AddDate(to.Year()-from.Year(), 0, 0),
 	}
 	if ahead != 0 && a.Day() == from.Day() {
@@ -144,8 +146,8 @@ func monthsAfter(t time.Time, n int) []time.Time {
 // for rounding, months of different lengths, daylight saving time and time zones.
 func (c calendar) hasOffset(p *part, offset time.Duration) bool {
 	const month = 730*time.Hour + 30*time.Minute
-	// A text such as <now+30d> in the golden file names the roundest offset that fits the run which
-	// wrote it, so it can be off by the run's length.
+	// The offset in a placeholder such as <now+30d> is rounded, and can be wrong by as much as the
+	// duration of the run that wrote the golden file.
 	rounding := c.then.Ended.Sub(c.then.Began) + slack
 	if p.isEarly {
 		rounding = c.then.Ended.Sub(c.then.Epoch) + slack
@@ -157,7 +159,7 @@ func (c calendar) hasOffset(p *part, offset time.Duration) bool {
 		}
 	}
 	errors := []time.Duration{0}
-	if offset.Abs() > day { // Daylight saving time may begin or end in between.
+	if offset.Abs() > day { // Daylight saving time may begin or end between the run and the time p.
 		errors = append(errors, time.Hour, -time.Hour)
 	}
 	if then, now := zoneOf(c.then.Ended), zoneOf(c.now.Ended); !p.hasZone {
@@ -177,10 +179,11 @@ var otherDates = regexp.MustCompile(`(?i)((?:(?:mon|tue|wed|thu|fri|sat|sun)[a-z
 	`(?:(?:(?:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*|Q[1-4])[ ,./-]+(?:\d\d?,? )?)?)` +
 	`(\d*20\d\d)((?:0[1-9]|1[0-2])?(?:[./-][QW]?\d\d?\b){0,2}(?:,? \d\d?:\d\d\b)?\d*)`)
 
-// replaceLooseDates hides the dates in a JSON literal that cannot be parsed reliably, such as "Jan
-// 5, 2027", and that may be computed from the current time: their year is the current or the next
-// year, either now or when the golden file was written. On the day on which the file was written,
-// only the year is replaced, by <year>. On a later day, the whole date is replaced by <date>.
+// replaceLooseDates puts placeholders in a JSON literal for dates that cannot be parsed reliably,
+// such as "Jan 5, 2027". It replaces only a date that may be computed from the current time: a date
+// in about the year of the current run or of the golden file, or in the year after. On the day on
+// which the file was written, only the year is replaced, by <year>. On a later day, the whole date
+// is replaced by <date>.
 func (c calendar) replaceLooseDates(literal string) string {
 	isLater := false
 	for _, zone := range []time.Duration{0, zoneOf(c.then.Ended), zoneOf(c.now.Ended)} {

@@ -36,10 +36,10 @@ type Difference struct {
 	// Field is the name of the field that differs if Kind is Changed, and is otherwise empty.
 	Field string
 	// Got is the actual value of a changed field, as JSON. It is empty if the field is absent, or
-	// if the field only holds the generated ID of the wrong row.
+	// if the difference is that the field refers to the wrong row by a generated ID.
 	Got string
 	// Want is the expected value of a changed field, as JSON. It is empty if the field should be
-	// absent, or if the field only holds the generated ID of the wrong row.
+	// absent, or if the difference is that the field refers to the wrong row by a generated ID.
 	Want string
 	// HasID is true for a duplicate message that carries some ID by which a consumer could
 	// deduplicate it.
@@ -213,8 +213,8 @@ func diff(want, got Snapshot, duplicates map[entryKey][]bool) []Difference {
 				Name:   "copies of " + name,
 				Text:   describe(e, "", "gets a second copy of", "takes effect twice with"),
 			}
-			// An ID counts only in a message: an HTTP API detects a duplicate only by an
-			// idempotency key.
+			// HasID stays false for an HTTP call, because an API deduplicates only by an
+			// idempotency key and not by any other ID in the request.
 			d.HasID = duplicates[k][0] && kind+":" == TopicPrefix
 			d.HasNamedID = d.HasID && slices.ContainsFunc(sortedKeys(e.Row), words.MessageID.MatchString)
 			list = append(list, d)

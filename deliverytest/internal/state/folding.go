@@ -69,9 +69,9 @@ func (snap Snapshot) Exposed(patterns []string) Snapshot {
 	})
 }
 
-// isConstant reports whether the field of e with the given name holds a large value that contains
-// no generated ID or other text that differs between runs, so that the value can be compared as
-// plain text. The caller must hold ph.mu.
+// isConstant reports whether the field of e with the given name holds a value of at least
+// [foldSize] bytes that contains nothing that differs between runs, such as a generated ID. Such a
+// value can be compared as one string instead of field by field. The caller must hold ph.mu.
 func (ph *Placeholders) isConstant(e Entry, name string) bool {
 	literal := e.Row[name]
 	if len(literal) < foldSize {
@@ -88,17 +88,17 @@ func (ph *Placeholders) isConstant(e Entry, name string) bool {
 			!slices.ContainsFunc(ph.partsOf(field, literal, e.Clock), func(p part) bool { return p.kind >= clockTime })
 	}
 	if isConstant {
-		// Cache only constant values. Any other value may be new in each run, and would fill the
-		// cache.
+		// Cache only values that are the same in every run. Any other value would add a new key to
+		// the cache in each run.
 		ph.constants.Store(w, true)
 	}
 	return isConstant
 }
 
-// agreeFolded is the fast path for comparing snapshots with large JSON values. It reports whether
-// want and got have such values, none of the values contains anything that differs between runs,
-// such as a generated ID, and agree returns true for the snapshots as they are. If the result is
-// false, the caller must flatten the values and compare again.
+// agreeFolded compares two snapshots without flattening their large JSON values into fields, which
+// saves time. It returns true if there are such values, none of them contains anything that differs
+// between runs, such as a generated ID, and agree(want, got) is true. If the result is false, the
+// caller must flatten the values and compare again.
 func (ph *Placeholders) agreeFolded(want, got Snapshot, agree func(want, got Snapshot) bool) bool {
 	ph.mu.RLock()
 	hasFolded := false

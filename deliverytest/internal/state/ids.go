@@ -60,9 +60,9 @@ func nameIDs(rows []splitEntry) {
 			}
 		}
 	}
-	// The field that has generated an ID (its origin) is taken to be the occurrence with the lowest
-	// rank. Prefer a field that holds only the ID, then a table to a message, then a field called
-	// "id", and then the shortest name.
+	// rank orders the occurrences of an ID by how likely their field is to have generated the ID,
+	// with the most likely first. It prefers a field that holds only the ID, then a table column to
+	// a message field, then a field called "id", and then the shortest field name.
 	rank := func(u use) string {
 		return fmt.Sprintf("%t %t %t %3d %s",
 			!u.isWhole, !IsTable(u.field), !strings.HasSuffix(u.field, ".id"), len(u.field), u.field)
@@ -72,10 +72,10 @@ func nameIDs(rows []splitEntry) {
 	for _, id := range order {
 		origin := slices.MinFunc(uses[id], func(a, b use) int { return strings.Compare(rank(a), rank(b)) })
 		byOrigin[origin.field] = append(byOrigin[origin.field], id)
-		// An ID that occurs in several rows of the field that generated it may identify a process
-		// or a batch, and a fault can change which rows share it. The IDs of such a field are not
-		// numbered as in <new orders.id#2>. Nor are the IDs of a field with IDs that are too short
-		// to be matched across fields.
+		// If one ID occurs in several rows of the column that generated it, the ID may identify a
+		// process or a batch, and a fault can change which rows share it. So the placeholders of
+		// that column get no numbers such as the 2 in <new orders.id#2>. The same goes for a column
+		// with an ID that is too short to be recognized in other fields.
 		isInOtherRow := func(u use) bool { return u.field == origin.field && u.row != origin.row }
 		if id.field != "" || slices.ContainsFunc(uses[id], isInOtherRow) {
 			isShared[origin.field] = true
@@ -97,9 +97,10 @@ func nameIDs(rows []splitEntry) {
 }
 
 // identity returns a key that is equal for all occurrences of one generated ID, given the ID's text
-// and a field in which it occurs. A short text or a time of day may occur in two fields by chance,
-// so its key includes the field. A short number is still matched across fields if isWhole is true,
-// which says that some field holds that number and nothing else.
+// and a field in which it occurs. A text of under eight bytes or a time of day may occur in two
+// fields by chance, so its key includes the field. A number is still matched across fields if it
+// has at least four digits, or if isWhole is true, which says that some field holds that number and
+// nothing else.
 func identity(field, text string, isWhole bool) fieldText {
 	switch {
 	case strings.Trim(text, "0123456789") == "" && (isWhole || len(text) >= 4):
@@ -136,11 +137,12 @@ func withoutNumbers(snap Snapshot) Snapshot {
 // misplacedIDs returns a difference for each field of got that holds the generated ID of the wrong
 // row, so that no renumbering of the IDs turns got into want.
 //
-// It looks only at entries that are equal apart from the numbers of their placeholders, so that one
-// wrong field is not reported again wherever the ID of its row occurs. It replaces each number by a
-// hash of the entries that contain the ID, which keeps equal snapshots equal. The first pass hashes
-// only the row that generated each ID, because that shows best which field is wrong. The second
-// pass also hashes the entries that are linked to that row.
+// It looks only at entries that are equal apart from the numbers in placeholders such as
+// <new orders.id#2>, so that one wrong field is not reported again wherever the ID of its row
+// occurs. It replaces each number by a hash of the entries that contain the ID, so that the order
+// in which the IDs were numbered does not matter. The first pass hashes only the row that generated
+// each ID, because that shows best which field is wrong. The second pass also hashes the entries
+// that share IDs with that row.
 func misplacedIDs(want, got Snapshot) []Difference {
 	sides := []Snapshot{want, got}
 	origins := map[string]int{}
@@ -178,9 +180,10 @@ func misplacedIDs(want, got Snapshot) []Difference {
 }
 
 // hashIDs returns a copy of snap in which the number in each ID's placeholder, such as the 2 in
-// <new orders.id#2>, is a hash that does not depend on how the IDs were numbered. The hash covers
-// the rows and messages that are at most depth shared IDs away from the ID. If depth is 0, it
-// covers only the row that generated the ID.
+// <new orders.id#2>, is a hash that does not depend on how the IDs were numbered. If depth is 0,
+// the hash covers only the row that generated the ID. If depth is 1, it covers all rows and
+// messages that contain the ID. Each further level adds the rows and messages that share an ID with
+// those already covered.
 func hashIDs(snap Snapshot, depth int) Snapshot {
 	hashed := withoutNumbers(snap)
 	for range max(1, depth) {
@@ -200,10 +203,10 @@ func hashIDs(snap Snapshot, depth int) Snapshot {
 	return hashed
 }
 
-// describeMisplaced pairs the missing and extra rows or messages that are equal apart from which
-// generated IDs they hold, such as <new orders.id#1> or <new orders.id#2>, and returns a difference
-// for each field in which a pair differs. It reports a field that generates an ID, such as
-// "orders.id", only if no field that refers to an ID differs.
+// describeMisplaced returns a difference for each field that holds the generated ID of the wrong
+// row, such as <new orders.id#2> instead of <new orders.id#1>. It compares each missing row or
+// message with an extra one that is equal apart from those numbers. It reports a field that
+// generates an ID, such as "orders.id", only if no field that refers to an ID differs.
 func describeMisplaced(missing, extra Snapshot) []Difference {
 	byOrigin := map[bool][]Difference{}
 	bare := withoutNumbers(extra)

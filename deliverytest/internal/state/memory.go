@@ -43,7 +43,8 @@ func Parts(source string, state any) (parts Snapshot, err error) {
 // A walker uses reflection to collect the values in structs that have no exported fields. The JSON
 // of such a struct is always {}, so a change to it would otherwise go unnoticed.
 type walker struct {
-	// found holds each collected value with its path, such as ".views[a] = 2".
+	// found holds the path and value of each field or element that the walker has found inside a
+	// struct without exported fields, such as ".views[a] = 2".
 	found []string
 	// seen holds the pointers on the path to the current value, so that a cycle ends the walk.
 	seen map[uintptr]bool

@@ -33,9 +33,9 @@ func duplicatesIn(rows []splitEntry) (indices []int) {
 }
 
 // hasID reports whether a message in snap carries something by which a consumer could deduplicate
-// it: a message ID, a generated value, or the ID of an entity that the run has created or moved to
-// a new state. A field counts as an ID by its name, or because a table row or one of the test's
-// messages has the same value in a field that is named like an ID.
+// it: a message ID, a generated value, or the ID of a row that the run has created or in which it
+// has changed a field such as a status. A field counts as an ID by its name, or because a table row
+// or one of the test's messages has the same value in a field that is named like an ID.
 func (ph *Placeholders) hasID(message splitEntry, snap Snapshot) bool {
 	moved := transitions(snap)
 	isID := func(name, literal string) bool {
@@ -94,10 +94,10 @@ func transitions(snap Snapshot) map[string]bool {
 	return ids
 }
 
-// identifiesEntity reports whether the field called name in the message e identifies an entity, and
-// not the message. That is so if another message in snap has the same value in that field, and
-// differs from e only in amounts. A consumer could tell two messages apart by a type, a time or a
-// version, but an amount does not tell it which message is a duplicate.
+// identifiesEntity reports whether the field called name in the message e identifies an entity,
+// such as an account, and not the message itself. That is so if another message in snap has the
+// same value in that field, and differs from e only in amounts. A consumer could deduplicate by the
+// field together with a type, a time or a version, but not together with an amount.
 func identifiesEntity(e Entry, name string, snap Snapshot) bool {
 	return slices.ContainsFunc(snap, func(other Entry) bool {
 		isOther, isDistinct := false, false

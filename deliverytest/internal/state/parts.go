@@ -33,7 +33,8 @@ var (
 )
 
 // A partKind says whether a piece of a value is compared exactly or is replaced by a placeholder.
-// The kinds from clockTime on differ between runs, and get placeholders such as <now>.
+// Pieces of the kinds clockTime, generated and amount differ between runs, and get placeholders
+// such as <now>. These kinds must be declared last.
 type partKind int
 
 const (
@@ -219,9 +220,9 @@ func withPlain(parts []part, text string) []part {
 }
 
 // splitTokens splits text, which is the content of a field's JSON literal, into UUIDs, times, and
-// the plain text between them. The flag varies says that the field holds generated text. A number
-// that only looks like a time then stays plain text, unless it is computed from the current time or
-// is the same in all fault-free runs.
+// the plain text between them. If varies is true, the field holds generated text, so digits such as
+// 20270105 count as a time only if they are computed from the current time or are the same in all
+// fault-free runs.
 func (ph *Placeholders) splitTokens(field, literal, text string, c Clock, varies bool) []part {
 	if !strings.ContainsAny(text, "0123456789") {
 		return withPlain(nil, text)
@@ -255,9 +256,9 @@ func isUUID(text string) bool {
 	return len(text) == 36 && text[8] == '-' && uuidPattern.MatchString(text)
 }
 
-// timePart classifies a time in a field's value as fixed, or as computed from the current time
-// during its run, whose start and end are in c. The argument at is the parsed form of text, and
-// seen says how many of the fault-free runs had the same text in that field.
+// timePart classifies text, a time in a field's value, as fixed or as computed from the current
+// time. at is the parsed form of text, and seen says how many of the fault-free runs had text in
+// that field. c holds the start and end times of the run that produced text.
 func (ph *Placeholders) timePart(field, text string, at timestamp, seen frequency, c Clock) part {
 	p := part{kind: fixedTime, text: text, timestamp: at, offsets: at.offsets(c.Began, c.Ended), shifts: c.shifts()}
 	p.isEarly = seen >= formerly
@@ -265,8 +266,8 @@ func (ph *Placeholders) timePart(field, text string, at timestamp, seen frequenc
 		p.offsets = at.offsets(c.Epoch, c.Ended)
 	}
 	if seen == always && (at.unit == 0 || ph.given[at.at.UTC().String()]) {
-		// The time is fixed: it comes from the test's messages, or all runs have the same fraction
-		// of a second, which two readings of the clock would not.
+		// The time is fixed: it comes from the test's messages, or it is the same in all fault-free
+		// runs down to a fraction of a second, which two readings of the clock would not be.
 		return p
 	}
 	for _, by := range p.shifts {
@@ -283,10 +284,10 @@ func (ph *Placeholders) timePart(field, text string, at timestamp, seen frequenc
 	return p
 }
 
-// splitWord splits a word of a field into a generated part and the plain text around it. It keeps
-// as plain the longest prefix and suffix that every fault-free run has, such as "tok_" in
-// "tok_k3j2h", or all but the serial numbers. It returns nil if every fault-free run has the whole
-// word.
+// splitWord splits w, a word in a field's value, into generated parts and plain text. If the
+// fault-free runs differ only in the word's serial numbers, as in "INV1001", only those numbers are
+// generated. Otherwise the longest prefix and suffix that every fault-free run has stay plain, such
+// as "tok_" in "tok_k3j2h". splitWord returns nil if every fault-free run has the whole word.
 func (ph *Placeholders) splitWord(field, w string) []part {
 	switch {
 	case ph.isStable(field, w):

@@ -14,8 +14,8 @@ import (
 )
 
 // This file learns which values differ between fault-free runs. Only those values are replaced by
-// placeholders, along with any UUID that no fault-free run has, and any time that falls within its
-// own run.
+// placeholders, along with any UUID that no fault-free run has, and any time that lies between the
+// start and the end of the run that produced it.
 //
 // Two runs may agree on a value by chance, as two readings of a clock in seconds do. So before a
 // test reports a difference, it learns from one more fault-free run, which starts after the
@@ -65,13 +65,16 @@ type fieldText struct {
 type frequency int
 
 const (
-	// never means that no fault-free run had the text.
+	// never means that a value or word has not occurred in a field in any fault-free run.
 	never frequency = iota
-	// sometimes means that only some fault-free runs had the text, from when it was first seen.
+	// sometimes means that a value or word did not occur in a field equally often in the first pair
+	// of fault-free runs in which it appeared.
 	sometimes
-	// formerly means that the first fault-free runs all had the text, but a later run did not.
+	// formerly means that a value or word occurred in a field equally often in the first fault-free
+	// runs, but not in a later run.
 	formerly
-	// always means that every fault-free run so far had the text equally often.
+	// always means that a value or word occurred in a field equally often in every fault-free run
+	// so far.
 	always
 )
 
@@ -167,7 +170,8 @@ type sample map[string]occurrences
 
 // An occurrences value says how often a field had a certain value in one run.
 type occurrences struct {
-	// Entry is the first row or message that had the value.
+	// Entry is the first row or message in which a field had the value whose occurrences are
+	// counted.
 	Entry
 	// count is the number of rows or messages that had the value.
 	count int
@@ -233,8 +237,9 @@ func (ph *Placeholders) Learn(first, other []Snapshot) {
 			f.isStableHeader = (f.isStableHeader || !isKnown) && len(differing) == 0 &&
 				!slices.ContainsFunc(sortedKeys(a[field]), hasNewID)
 		case a[field].size() == b[field].size():
-			// Learn only if both runs have equally many values. Otherwise a row is missing from one
-			// run, and that does not make its values generated.
+			// Learn how the field varies only if both runs have equally many values in it.
+			// Otherwise the values may differ because one run lacks a row, and not because they are
+			// generated.
 			f.learn(differing, a[field], b[field])
 		}
 		ph.fields[field] = f
@@ -281,9 +286,10 @@ func vocabulary(samples, other map[string]sample) map[fieldText]int {
 	return all
 }
 
-// count updates ph.seen from the counts of the texts in two fault-free runs. The runs share a text
-// only if equally many values contain it in both. That the text occurs in both is not enough, since
-// a clock may tick between two rows in one run and not in the other.
+// count updates ph.seen from two fault-free runs. a and b say, for each run, how many values of a
+// field contain a given word or other text. A text is the same in both runs only if its two counts
+// are equal. Occurring in both is not enough: two rows may get the same timestamp in one run, and
+// different timestamps in the other.
 func (ph *Placeholders) count(a, b map[fieldText]int) {
 	for _, side := range []map[fieldText]int{a, b} {
 		for w := range side {
@@ -318,7 +324,9 @@ func timesFollowClock(a, b sample) bool {
 				if t, ok := parseTimestamp(token); ok && !t.isNumber {
 					return true
 				} else if c := s[literal].Clock; ok && t.at.Sub(c.Ended).Abs() < 400*day {
-					// A snowflake ID grows with the clock too, but read as a time it is years away.
+					// Only a number within 400 days of the run counts as a Unix time. A
+					// time-ordered ID, such as a Snowflake ID, also grows with the clock, but read
+					// as a time it is years away.
 					numbers[side] = append(numbers[side], t.offsets(c.Epoch, c.Ended))
 				}
 			}
@@ -344,10 +352,10 @@ func (ph *Placeholders) hasNewWord(field, literal string, c Clock) bool {
 // string, or a string of up to three digits. A longer string of digits is more likely an ID.
 var numberPattern = regexp.MustCompile(`^(?:-?\d+(?:\.\d+)?|"-?\d+\.\d+"|"\d{1,3}")$`)
 
-// learn records in f how a field varies between runs, so as to explain why literals occur in the
-// field's values a from one fault-free run, but not in its values b from another. Each literal may
-// be binary data, an amount or generated text. A plain word such as "paid" is left unexplained,
-// because it shows a different decision of the service and not a generated ID.
+// learn records in f what kind of varying data a field holds: binary data, amounts or generated
+// text. a and b are the field's values in two fault-free runs, and literals lists values of a that
+// b lacks. learn ignores a plain word such as "paid", because it shows a different decision of the
+// service and not a generated ID.
 func (f *fieldProfile) learn(literals []string, a, b sample) {
 	var amounts []float64
 	for _, literal := range literals {
@@ -390,11 +398,11 @@ func valueOf(literal string) float64 {
 // that it is recognized as generated.
 const SequenceOffset = 500
 
-// isID reports whether a number that differs between two fault-free runs is a generated ID and not
-// an amount. The number is among a field's values a from one run, and b holds the values from the
-// other. It is an ID if b has it plus [SequenceOffset], or if it is an integer beyond 32 bits. Any
-// other integer of at least 1000 is an ID unless it replaces a number of the initial database, as a
-// balance does.
+// isID reports whether literal, a number that differs between two fault-free runs, is a generated
+// ID and not an amount. a holds the field's values in the run that had the number, and b the values
+// in the other run. A number n is an ID if b contains n+[SequenceOffset], or if n is an integer
+// beyond 32 bits. Any other integer of at least 1000 is an ID unless the run has replaced a number
+// that the field had in the initial database, as when it updates a balance.
 func isID(literal string, a, b sample) bool {
 	n := math.Abs(valueOf(literal))
 	_, isSerial := b[fmt.Sprint(int64(n)+SequenceOffset)]
@@ -415,10 +423,10 @@ func (s sample) replaced() (numbers []float64) {
 	return numbers
 }
 
-// addAmount records that x and y, a field's values in two fault-free runs, count as the same
-// amount. It does nothing unless they differ by at most a tenth of the distance from x to zero and
-// to every other value in s, which includes the field's previous value. An update that is lost or
-// applied twice then lands far outside the accepted range.
+// addAmount makes x and y, a field's numbers in two fault-free runs, compare as equal, by adding a
+// range around them to f.amounts. It does so only if |x-y| is at most a tenth of |x|, and of the
+// distance from x to each other value in s. Since s includes the field's value before the update,
+// an update that is lost or applied twice lands far outside the range.
 func (f *fieldProfile) addAmount(x, y float64, s sample) {
 	width := math.Abs(x - y)
 	change := math.Abs(x)

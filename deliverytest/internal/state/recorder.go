@@ -12,10 +12,10 @@ import (
 // This file turns a final state into a golden file, and compares a final state with a golden file.
 //
 // A golden file must match every later execution of the test, whose messages and initial database
-// may have new UUIDs and times. So such a UUID is named after its position in the messages or in
-// the database. One execution cannot show whether a date follows the calendar. So the file stores
-// both the date and the time at which it was written, and the date may either stay or move; see
-// calendar.go.
+// may have new UUIDs and times. So such a UUID is replaced by a placeholder for its position in the
+// messages or in the database, such as <UUID 1>. One execution cannot show whether a date is fixed
+// or is computed from the current day. So the file stores the date and the time of the recording,
+// and a later run may have the same date or one that has advanced with the clock; see calendar.go.
 
 // A Recorder creates the golden file of one test, and compares a final state with that file.
 type Recorder struct {
@@ -61,7 +61,7 @@ func (rec Recorder) Record(snap Snapshot) *GoldenFile {
 	})))}
 	if len(snap) > 0 {
 		f.recorded = snap[0].Clock
-		// Round the end up, because the file stores whole seconds.
+		// Round the run's end time up, because the golden file stores whole seconds.
 		f.recorded.Ended = f.recorded.Ended.Add(time.Second)
 	}
 	changed := f.entries.Sources()
@@ -186,9 +186,9 @@ func (rec Recorder) Diff(f *GoldenFile, snap Snapshot) []Difference {
 	stored, got := translate(snap)
 	got = collapse(got)
 
-	// The test may have started to ignore a field after the file was written. A row in which only
-	// that field changes is then absent from snap, but the file still lists the row, with the
-	// values of the initial database. Such a row is not missing.
+	// The test may have started to ignore a field after the golden file was written. A row in which
+	// only that field changes is then absent from snap, but the file still lists the row. So a
+	// missing row that equals a row of the initial database is added to got, and is not reported.
 	missing, _ := subtract(withoutNumbers(stored), withoutNumbers(got))
 	touched := map[string][]string{}
 	for _, e := range missing {
@@ -206,10 +206,11 @@ func (rec Recorder) Diff(f *GoldenFile, snap Snapshot) []Difference {
 	return diff(stored, got, nil)
 }
 
-// translate makes the final state snap, whose run has the start and end times in clock, comparable
-// with want, the rows and messages of the golden file f. In got, each value of snap that matches
-// the file is spelled as the file spells it. In both results, UUIDs and dates that may change
-// between executions are replaced by placeholders.
+// translate makes the final state snap comparable with want, the rows and messages of the golden
+// file f. clock holds the start and end times of snap's run. The result stored is a copy of want,
+// and got is a copy of snap in which each value that matches the file has the file's text, such as
+// <now+30d>. In both results, UUIDs and dates that may change between executions are replaced by
+// placeholders.
 func (rec Recorder) translate(f *GoldenFile, want, snap Snapshot, clock Clock) (stored, got Snapshot) {
 	rows := rec.split(snap)
 	byField := samplesOf([]Snapshot{want})
@@ -258,9 +259,9 @@ func (rec Recorder) translate(f *GoldenFile, want, snap Snapshot, clock Clock) (
 	}), got
 }
 
-// anyUUID is the placeholder for a UUID that the test has supplied, but that cannot be named after
-// a position in the test's messages or initial database. It is used if only the golden file or only
-// the current run has the UUID.
+// anyUUID is the placeholder for a UUID that the service did not generate, and that cannot get a
+// placeholder such as <UUID 1> from its position in the test's messages or initial database. It is
+// used if the UUID occurs in the golden file or in the current run, but not in both.
 const anyUUID = "<UUID>"
 
 // mayBeNew reports whether the next execution of the test may have another UUID in place of id. A

@@ -43,8 +43,8 @@ func EachSetting(text string, f func(name, value string)) {
 func SecretsIn(text string) (secrets []string) {
 	EachSetting(text, func(name, value string) {
 		if SecretName.MatchString(name) && strings.ContainsFunc(value, unicode.IsDigit) {
-			// A value without a digit is usually just the next word of an error message, as in
-			// "getting a token: connection refused".
+			// Only a value with a digit counts as a secret. Any other value is usually just the
+			// next word of an error message, as in "getting a token: connection refused".
 			secrets = append(secrets, value[strings.LastIndex(value, " ")+1:])
 		}
 	})

@@ -74,7 +74,8 @@ type Seed map[string][]string
 // each row that was added or removed. It decodes the JSON of only the rows that differ.
 func (s Seed) Changes(tables map[string][]string) (changes Snapshot) {
 	compare := func(table string) {
-		// Most rows are unchanged and still in the seed's order, so they need not be counted.
+		// counts says how many copies of each row the run has added or, if negative, removed. Most
+		// rows are unchanged and in their initial order, and are skipped to save time.
 		counts := map[string]int{}
 		now := tables[table]
 		for _, row := range s[table] {
@@ -219,9 +220,9 @@ func (r Row) add(name string, value json.RawMessage, form rowForm) {
 			r[name] = Quote(text)
 			return
 		}
-		// Record how the document was encoded, since a change would break its readers. The
-		// exception is a whole body or column, whose readers get the same data whether it is text
-		// or bytes.
+		// Flatten the JSON document in the string, and record its encoding, such as base64, since
+		// another encoding would break the code that reads the field. For a whole message body or
+		// column, text and bytes are not told apart, because both give a reader the same data.
 		r.add(name, []byte(text), form)
 		if encoding == "base64" || strings.Contains(name, ".") || name != "" && !form.isTable {
 			r[below(encodingField)] = Quote(encoding)

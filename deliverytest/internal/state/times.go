@@ -227,9 +227,10 @@ func matchTimes(want, got []splitEntry) {
 	}
 }
 
-// undoShift reverses the test's shift of stored timestamps into the past for the time p, if p then
-// equals one of others, the times that the other snapshot has in the same field. The test shifts by
-// such odd durations that a match does not happen by chance.
+// undoShift moves the time p forward by a duration by which the test may have shifted stored
+// timestamps into the past, if the result equals one of others. others holds the times that the
+// other snapshot has in the same field. The test's shifts are not round durations, so a match does
+// not happen by chance.
 func (p *part) undoShift(others []*part) {
 	if len(p.shifts) < 2 {
 		return

@@ -11,8 +11,7 @@ import (
 //
 // Version 1 has <time> for each time since 2026. It has <UUID> for each UUID that the test
 // supplies, unless the UUID is in a message or is the ID of an initial row. If a part of a value is
-// generated, version 1 replaces the whole value, unless that part is a UUID or the serial number of
-// a row.
+// generated, version 1 replaces the whole value, unless that part is a UUID or a row's numeric ID.
 func (rec Recorder) asVersion1(want, snap Snapshot) Snapshot {
 	names := map[string]string{}
 	for i, id := range rec.messageUUIDs() {
@@ -26,8 +25,8 @@ func (rec Recorder) asVersion1(want, snap Snapshot) Snapshot {
 	var rows []splitEntry
 	isEncoding := func(_, field string) bool { return strings.HasSuffix(field, encodingField) }
 	for _, row := range rec.split(snap.Without(isEncoding)) {
-		// A golden file of version 1 has neither the unexported fields of in-memory state nor the
-		// key-value buckets of NATS.
+		// Leave out the unexported fields of in-memory state and the key-value buckets of NATS,
+		// because a golden file of version 1 has neither.
 		if row.Row[unexportedField] == "" && !strings.HasPrefix(row.Source, StatePrefix+"$") {
 			rows = append(rows, row)
 		}
@@ -65,13 +64,14 @@ func (rec Recorder) asVersion1(want, snap Snapshot) Snapshot {
 	return got
 }
 
-// wholePlaceholder returns the placeholder by which a golden file of version 1 has replaced a whole
-// value. The sample s holds the field's values in the file, and parts are the pieces of literal,
-// the field's value in the current run. If no placeholder in s fits, the result is literal.
+// wholePlaceholder returns the placeholder, <time> or one such as <new orders.id>, that a golden
+// file of version 1 has in place of a field's whole value. s holds the field's values in the file,
+// and parts are the pieces of literal, the field's value in the current run. The result is literal
+// if no part differs between runs, or if s has no placeholder for that kind of part.
 func wholePlaceholder(s sample, literal string, parts []part) string {
 	for _, p := range parts {
-		// A whole UUID has the same placeholder in both versions of the golden file's format, so no
-		// other placeholder may match it.
+		// A value that is one generated UUID already has the placeholder that version 1 of the
+		// golden file uses, so it must not be matched with another placeholder in the file.
 		isID := p.kind == generated && p.isWhole && isUUID(p.text)
 		for _, stored := range sortedKeys(s) {
 			isTime := stored == `"<time>"` && p.kind == generated && p.isWhole &&

@@ -15,24 +15,25 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/words"
 )
 
-// numberList matches a number or a numbered placeholder, or a list of them such as "$1, $2". They
-// are left out when statements are compared, because they differ between the rounds of a poll.
+// numberList matches a number or a numbered placeholder, or a list of them such as "$1, $2". The
+// matches are removed before statements are compared, because a service that polls repeats the same
+// query with different numbers.
 var numberList = regexp.MustCompile(`\$?\b\d[\d.]*(?: ?, ?\$?\d[\d.]*)*`)
 
 // schemaWork matches the text, without values, of a statement that migration tools send; see also
-// [words.MigrationHistory]. A migration repeats statements, as a poll does, and nothing else tells
-// the two apart while a program starts. If the pattern misses a slow migration, a program without a
-// port can count as started too early, or a program can run out of the time that the test allows
-// it.
+// [words.MigrationHistory]. Without this pattern, a starting program that repeats statements in a
+// migration would look like a program that has started and polls. If the pattern misses a slow
+// migration, a program that listens on no port can count as started too early, or a program can run
+// out of the time that the test allows it.
 var schemaWork = regexp.MustCompile(`(?i)^(?:CREATE|ALTER|DROP)\b|information_schema`)
 
 // Describe returns what the engine must know about an SQL request to inject faults and to trace it.
 // The result is named after the request's verb and first table, such as "UPDATE orders".
 //
 // sent holds the request's tokens, and gives the text for the trace. code holds the same tokens
-// after the dialect has replaced each string, and gives the name, the kind (such as write or
-// commit) and the text without values. The caller sets IsMigration for the migration statements
-// that only its dialect has.
+// without the content of string literals, and gives the name, the kind (such as write or commit)
+// and the text without values. The caller sets IsMigration for the migration statements that only
+// its dialect has.
 func Describe(sent, code sqlscan.Tokens) op.Operation {
 	line := code.OneLine()
 	verb, _, _ := strings.Cut(strings.TrimLeft(line, "( "), " ")

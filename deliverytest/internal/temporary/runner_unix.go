@@ -71,7 +71,7 @@ func newRunner(config Config) (*runner, error) {
 
 // parent returns the directory in which the server's directory is to be created.
 func (r *runner) parent() string {
-	if r.credential != nil { // the other user may have no access to the test's TMPDIR
+	if r.credential != nil { // the server runs as another user, who may have no access to the test's TMPDIR
 		return "/tmp"
 	}
 	return scratch.NearRoot()

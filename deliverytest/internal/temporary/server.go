@@ -52,7 +52,8 @@ type Config struct {
 type Server struct {
 	// dir is the server's directory, which stays locked while the server is in use.
 	dir *scratch.Dir
-	// runner runs the programs in the way of the operating system.
+	// runner starts and stops the server's programs. Its implementation depends on the operating
+	// system.
 	runner *runner
 }
 
