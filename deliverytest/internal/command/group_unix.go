@@ -27,8 +27,9 @@ func startGroup(cmd *exec.Cmd) (*group, error) {
 	g := &group{leader: exec.Command("/bin/sh", "-c", `trap '' HUP INT TERM; read -r _; kill -s KILL 0`)}
 	g.leader.Env = []string{}
 	g.leader.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+	// The shell waits on this pipe, and kills the group when the pipe is closed. The result can be
+	// dropped, because g.leader keeps the write end open.
 	if _, err := g.leader.StdinPipe(); err != nil {
-		// g.leader keeps the write end of the pipe open.
 		return nil, err
 	}
 	if err := g.leader.Start(); err != nil {

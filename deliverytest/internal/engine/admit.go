@@ -35,10 +35,10 @@ func (r *run) admit(through *Process, o op.Operation) decision {
 	p := r.actor(through)
 	r.hasCrossed = r.hasCrossed || p != through
 	switch {
-	case p.hasEnded(): // the operation is cut below
+	case p.hasEnded(): // the connection is cut after this switch
 	case o.Kind == op.Rollback && (p.work == nil || p.Phase == idle.Idle):
-		// database/sql rolls back when a context ends, which may be after the work. Such a rollback
-		// passes without a line in the trace.
+		// database/sql rolls back when a context ends, which may be after the handler has finished.
+		// Such a rollback passes without a line in the trace.
 	case o.Kind == op.Rollback: // a rollback gets no fault, since its failure would show nothing
 		r.trace.Operation(p.name, o.Text, "")
 	default:
@@ -55,13 +55,17 @@ func (r *run) admit(through *Process, o op.Operation) decision {
 // admitWork adds the request o to w, the record of what process p does for its current message, and
 // decides what the faults of the run do to o. The caller holds run.mu.
 func (r *run) admitWork(p *Process, w *work, o op.Operation) decision {
-	// If the processes share their connections, the open transaction may be the other process's.
+	// The trace marks a statement that runs outside the open transaction of its process. In a race
+	// whose processes share their connections, that transaction may belong to the other process, so
+	// the statement is not marked.
 	if mayBeRivalsTx := r.isShared && r.rivals != nil; o.IsOutsideTx && !mayBeRivalsTx {
 		o.Text = judge.OutsideTx + o.Text
 	}
 	now := time.Now()
 	if p.pendingCrash.isRetriedBy(o, now) {
-		// If the retry got through, the crash would come after the operation and not before it.
+		// The client retries the request that hangs until the crash, so the retry must hang too.
+		// Otherwise the request would take effect, although the process is meant to crash before
+		// it.
 		r.trace.Operation(p.name, o.Text, "HANGS too")
 		untilCrash := pollWhile{condition: func() bool { return true }}
 		return decision{process: p, verdict: op.Cut, actions: []action{untilCrash}}
@@ -87,10 +91,10 @@ func (r *run) admitWork(p *Process, w *work, o op.Operation) decision {
 		r.trace.Operation(p.name, o.Text, effect.Remark)
 		d.add(r.pause(p, effect.Lock, takeTurn)...)
 	case effect.Before == op.Hold && !o.Autocommits:
-		// The fault must delay the commit of an autocommit write, but this time the write is in a
-		// transaction.
+		// The fault is meant to pause a write outside a transaction before that write commits. In
+		// this run the write is in a transaction, so the fault cannot be injected.
 		r.giveUpLocked(judge.Unreached, r.faults.Missed())
-	default: // the operation passes, or its verdict is the whole fault
+	default: // there is no fault, or the proxy injects it without a wait, as for Fail
 		remark = effect.Remark
 		d.add(takeTurn...)
 	}
@@ -114,17 +118,19 @@ func (r *run) recordProgress(p *Process, w *work, o op.Operation, effect fault.E
 	}
 }
 
-// traces returns a deferred update that adds a line for a request of process p to the run's trace.
+// traces returns an action that, when it is carried out, adds a line for a request of process p to
+// the run's trace.
 func (r *run) traces(p *Process, text, remark string) action {
 	return update(func() { r.trace.Operation(p.name, text, remark) })
 }
 
-// crash begins the crash of process p at the request o. It returns the waits and updates that let o
-// hang and then kill p. The caller holds run.mu.
+// crash begins the crash of process p at the request o. It returns the actions that hold o back and
+// then kill p. The caller holds run.mu.
 func (r *run) crash(p *Process, o op.Operation, effect fault.Effect, now time.Time) []action {
 	line := r.trace.Operation(p.name, o.Text, effect.Remark)
-	// If the scenario sends the next message during the hang, the operations for that message have
-	// the same names. They must pass, and not count as retries.
+	// Remember o, so that a retry of o is held back too. That is skipped if the scenario sends the
+	// next message while o hangs: the requests for that message would look like retries, but must
+	// pass.
 	if !r.faults.HangsForNextMessage() && o.Kind != op.Ack {
 		p.pendingCrash = &pendingCrash{name: o.Name, since: now}
 	}
@@ -140,14 +146,14 @@ func (r *run) crash(p *Process, o op.Operation, effect fault.Effect, now time.Ti
 func (r *run) pause(p *Process, lock string, takeTurn []action) (actions []action) {
 	if lock != "" {
 		links := p.links
-		if r.isShared { // p may have taken the lock through its rival's client
+		if r.isShared { // p may have taken the lock over a connection of the other process
 			links = slices.Concat(links, r.rivalOf(p).links)
 		}
 		actions = append(actions, ioCall(func() { p.deleteLock(lock, links) }))
 	}
 	actions = append(actions, update(func() { r.giveTurn(r.rivalOf(p)) }))
 	actions = append(actions, takeTurn...)
-	if p.HasClaim() { // a relay may give up its transaction while it waits for its turn
+	if p.HasClaim() { // a relay's transaction on its outbox rows may end during the pause
 		actions = append(actions, update(func() { r.relay.HasLostClaim = !p.HasClaim() }))
 	}
 	return actions

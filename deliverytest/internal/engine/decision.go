@@ -50,7 +50,8 @@ type (
 	// run.mu held. It is checked again only when run.changed is signaled, which happens when a
 	// process gets the turn or ends.
 	waitWhile func() bool
-	// A pollWhile holds back a request while a condition is true, and checks that periodically.
+	// A pollWhile is an action that holds back a request while a condition is true. It checks the
+	// condition periodically.
 	pollWhile struct {
 		// condition reports whether the request must go on waiting. It is called with run.mu held.
 		condition func() bool

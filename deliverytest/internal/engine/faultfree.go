@@ -58,8 +58,8 @@ func (t *Test) newTemplate() (*template, error) {
 	if err != nil {
 		return nil, err
 	}
-	// The run keeps its proxies open, so that they notice if a later run uses a connection of
-	// Setup.
+	// The run keeps its proxies open, so that they notice if a later run uses a connection that the
+	// Setup function has opened.
 	t.kept = append(t.kept, r)
 	if err := r.setUp(); err != nil {
 		return nil, err
@@ -68,7 +68,7 @@ func (t *Test) newTemplate() (*template, error) {
 	if err != nil {
 		return nil, r.explain(err)
 	}
-	if len(p.ports) > 0 { // a server may still store something after it has opened its port
+	if len(p.ports) > 0 { // a program may still write to its database after it has opened its port
 		p.awaitSettling()
 	}
 	r.stopAll()
@@ -162,8 +162,8 @@ func checkBypass(s op.Store) error {
 func (t *Test) checkEffect(i int) error {
 	changes := t.first.diff(t.snapshots[i], t.snapshots[i+1])
 	if len(changes) == 0 && t.Method == plan.Late && i > 0 {
-		// An earlier message may have led to a status that no later message changes, so message i
-		// is also tried alone.
+		// An earlier message may have put the entity into a status that no later message changes,
+		// such as "canceled". So message i is also delivered as the only message of a run.
 		for _, alone := range t.finalStateOf(0, i) {
 			changes = t.first.diff(t.snapshots[0], alone)
 		}
@@ -254,13 +254,14 @@ func (t *Test) compareRuns(r *run, again faultFreeRun, err error, hasSameSeed bo
 		t.placeholders.Unorder(d.Source)
 	}
 	if !hasSameSeed {
-		// The second call of Setup may have stored other UUIDs and times, which have no
-		// placeholders.
+		// Remaining differences are no error: the second call of Setup may have stored other UUIDs
+		// and times, which have no placeholders.
 		return nil
 	}
 	for i, want := range t.snapshots {
-		// A program may still be initializing at the first snapshot, since only the runs that learn
-		// its background queries wait for that.
+		// A difference before the first message is no error for a program, which may still be
+		// initializing. Only a run that learns the program's background queries waits for the
+		// initialization to end.
 		isStarting := i == 0 && t.IsProgram
 		if differences := r.diff(want, again.snapshots[i]); len(differences) > 0 && !isStarting {
 			var patterns []string

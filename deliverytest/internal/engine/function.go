@@ -43,16 +43,17 @@ func (f function) workFor(p *Process, o op.Operation) *work {
 		return nil
 	}
 	if p.work != nil && p.work.IsRelay && o.Kind == op.Publish {
-		// Some relays publish only after a fault, so the fault-free run has not shown this publish.
+		// Record the publish as an operation of the relay. Some relays publish only after a fault,
+		// so the fault-free run may not have recorded it.
 		f.relay.Operations = append(slices.Clip(f.relay.Operations), o)
 	}
 	// During the test's Start function p.work is nil, so its requests get no faults.
 	return p.work
 }
 
-// hang returns the waits that hold back the request o during a fault. Only a publish of a process
-// with a real broker is held, for a moment, since only a broker's client may let the handler go on
-// without a response. The caller holds run.mu.
+// hang returns the actions that delay the request o during a fault. Only a publish of a process
+// with a real broker is delayed, by [idle.Reaction], since only a broker's client library may let
+// the handler go on without a response. The caller holds run.mu.
 func (f function) hang(p *Process, o op.Operation, _ fault.Hang) []action {
 	if o.Kind == op.Publish && slices.ContainsFunc(p.links, isBroker) {
 		return []action{sleep(idle.Reaction)}
@@ -109,16 +110,17 @@ func (f function) quiet() time.Duration {
 func (f function) finish(p *Process, w *work, err error) error {
 	switch {
 	case p.hasEnded() && w.hasReturned:
-		// The process has crashed only after its call had returned.
+		// The handler or the relay had already returned when the process crashed at a publish, so
+		// err still counts.
 		if err == nil {
 			f.trace.Event(p.name, "had returned nil by then, without waiting for that", "")
 		}
 		return err
-	case p.hasEnded(): // a crashed process returns nothing to its broker
+	case p.hasEnded(): // the broker never sees what the handler of a crashed process returns
 		return errEnded
 	case err != nil:
 		f.trace.Event(p.name, "returns the error: "+state.Short(err.Error()), "")
-	case w.IsRelay: // a round of the relay has no acknowledgement at which to crash
+	case w.IsRelay: // a relay acknowledges nothing, so no crash is injected when it returns
 	case f.faults.MeetReturn(w.Work):
 		f.trace.Event(p.name, "returns nil", "the process CRASHES before its acknowledgement")
 		p.end()
@@ -128,8 +130,9 @@ func (f function) finish(p *Process, w *work, err error) error {
 	}
 	p.Phase = idle.Idle
 	if p.lostConfirmation {
-		// A publish has cost the process its connection to the broker. Connecting again is the job
-		// of the service's main function, for which a new process stands in.
+		// A fault has withheld the confirmation of a publish, which may have closed the connection
+		// to the broker. Reconnecting is the job of the service's main function, which an
+		// in-process test does not run, so a new process is started instead.
 		p.end()
 	}
 	return err
@@ -195,13 +198,14 @@ func (f function) drain(w *work, want []state.Snapshot) (ends []int, err error) 
 			f.locked(func() { f.hasRelayed = true })
 		case want == nil, len(f.differences(want, after)) == 0: // the relay is done
 			return ends, nil
-		case !hasShifted: // a lease or a backoff may hold a row
+		case !hasShifted: // the relay may be skipping a row until its lease or backoff ends
 			hasShifted = true
 			err = f.shiftTimes(anHour)
 		case f.mayHoldLongLease(f.differences(want, after)):
 			err = f.shiftTimes(aDay)
 		default:
-			// The state is wrong, and shifting the timestamps has not helped.
+			// The state is wrong, even after the stored timestamps were moved into the past to end
+			// leases and backoffs.
 			return ends, nil
 		}
 		before = after
@@ -281,8 +285,9 @@ func (f function) deliverOnce() (ff faultFreeRun, err error) {
 		if now, err = f.snapshotUnless(err); err != nil {
 			return ff, err
 		}
-		// A relay counts as active if it has published, or has written somewhere new. A relay that
-		// only marks its rows has sent nothing, or has not sent through Process.Publish.
+		// A relay counts as active if it has published, or has changed a table or other part of the
+		// state that was still unchanged after the handler. A relay that only marks its outbox rows
+		// has sent nothing, or has not sent through Process.Publish.
 		isNew := func(source string) bool { return !slices.Contains(handled.Sources(), source) }
 		relayActs = relayActs || slices.ContainsFunc(relay.Operations, op.Operation.IsOutgoing) ||
 			slices.ContainsFunc(now.Sources(), isNew)
@@ -340,7 +345,8 @@ func (t *Test) makeFaultFreeRunOfFunction() error {
 		t.ended = time.Now()
 	})
 	t.HasRelay = r.current.hasRelay()
-	// An idle relay is no error yet, since some relays have work only after a fault.
+	// A relay that has done nothing in the fault-free run is no error yet, since some relays have
+	// work only after a fault.
 	t.isRelayIdle = r.current.hasRelay() && !r.hasRelayed
 	handlers, relays := t.Operations()
 	t.isUnacknowledged = slices.ContainsFunc(slices.Concat(handlers, relays), func(o op.Operation) bool {

@@ -69,7 +69,8 @@ func (g gate) Note(text string) {
 // broker, which may end an outage.
 func (g gate) Requeued(r op.Requeue) {
 	g.run.locked(func() {
-		// The operations of the next delivery are no retries of an operation that hangs.
+		// Forget any request that hangs until a crash. If the redelivered message leads to the same
+		// request, that request is no retry and must not hang.
 		g.pendingCrash = nil
 		g.run.faults.Requeued(r, time.Now())
 	})
@@ -90,8 +91,9 @@ func (r *run) actor(p *Process) *Process {
 func (r *run) decideAck(p *Process, o op.Operation) decision {
 	p.Acknowledges(time.Now())
 	if isRequest := p.work != nil && p.work.Delivery == nil; isRequest && o.Name == op.Acknowledgement {
-		// The test has sent a request rather than a broker message, so the plain name
-		// "acknowledgement" is taken by the response to that request.
+		// The test has sent a request rather than a broker message, and the response to that
+		// request is the operation named "acknowledgement". This acknowledgement to a broker needs
+		// another name.
 		o.Name.Target = "an event"
 	}
 	return r.admit(p, o)
@@ -103,7 +105,8 @@ func (r *run) decideAck(p *Process, o op.Operation) decision {
 func (r *run) decidePublish(through *Process, o op.Operation) decision {
 	m := o.Message
 	if r.Ignores(state.TopicPrefix+m.Topic, "") {
-		// A message to an ignored topic may be sent at any time, as metrics are.
+		// A publish to a topic that the test ignores gets no fault and is not recorded. The service
+		// may make it at any time, as it does with metrics.
 		return decision{verdict: op.Pass}
 	}
 	p := r.actor(through)
@@ -120,10 +123,11 @@ func (r *run) decidePublish(through *Process, o op.Operation) decision {
 			p.work.Unrouted[m.Topic] = true
 		}
 		switch key := [2]string{m.Topic, m.ID}; {
-		case response.Outcome == op.Dropped: // the broker does not have the message
+		case response.Outcome == op.Dropped:
+			// The publish has failed, or the broker has discarded it.
 		case m.IsDeduplicated && r.deduplicated[key]:
-			// The broker would drop this duplicate. The engine must do that itself, since the two
-			// processes of a race have separate brokers that stand for one.
+			// A single broker would drop this duplicate by its ID. The engine must drop it instead,
+			// since each of the two processes of a race has a separate broker.
 			r.addMessage(p, m.Topic, nil)
 		default:
 			r.deduplicated[key] = r.deduplicated[key] || m.IsDeduplicated
@@ -187,7 +191,8 @@ func (r *run) decideHTTP(through *Process, o op.Operation) decision {
 func (r *run) decideStatement(through *Process, o op.Operation) decision {
 	p := r.actor(through)
 	request := idle.Request{Operation: o}
-	d := decision{process: p, verdict: op.Pass} // a driver's housekeeping meets no fault
+	// Only an SQL statement or a Redis command can get a fault.
+	d := decision{process: p, verdict: op.Pass}
 	if o.IsStatement() {
 		request, d = r.system.decide(through, o)
 	}
@@ -219,8 +224,8 @@ func (r *run) decideStatement(through *Process, o op.Operation) decision {
 	return d
 }
 
-// pauseBeforeCommit returns the waits and updates that let the other process of a race run, after a
-// write of process p has run and before that write commits.
+// pauseBeforeCommit returns the actions that pause process p and let the other process of a race
+// run, after a write of p has been executed and before that write commits.
 func (r *run) pauseBeforeCommit(p *Process) []action {
 	return []action{
 		cutIf(func() bool { return p.Phase != idle.Working }),

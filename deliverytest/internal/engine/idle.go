@@ -59,8 +59,8 @@ func (p *Process) awaitIdle(quiet func() time.Duration) error {
 		isBlocked := p.IsStandby && r.isBlocked(p)
 		r.locked(func() { poll = p.AwaitedPoll(isBlocked, time.Now()) })
 		if poll != "" && wasAcknowledged {
-			// Nothing has happened since the brokers were last asked, so they need not be asked
-			// again.
+			// The process has done nothing since the brokers last confirmed that all of its
+			// messages are acknowledged, so there is no need to check that again.
 			return poll, nil
 		}
 		for _, l := range brokers {
@@ -80,10 +80,10 @@ func (p *Process) awaitIdle(quiet func() time.Duration) error {
 	})
 }
 
-// shortenWait ends a long wait of process p after a fault, while p has not acknowledged its
-// message. When [idle.Tracker.Hurry] says so, shortenWait lets the acknowledgement timeout of the
-// given brokers expire, or shifts the stored timestamps so that leases end. The caller must not
-// hold run.mu.
+// shortenWait saves real waiting time after a fault, while process p has not acknowledged its
+// message. If p has fallen silent, it lets the acknowledgement timeout of the given brokers expire.
+// If p seems to wait for a lease, it shifts the stored timestamps so that leases end.
+// [idle.Tracker.Hurry] decides both. The caller must not hold run.mu.
 func (p *Process) shortenWait(brokers ...*link) error {
 	var expire, shift bool
 	p.run.locked(func() { expire, shift = p.Hurry(time.Now()) })
@@ -125,9 +125,10 @@ func (p *Process) awaitSettling() bool {
 	return !p.is(idle.Ended)
 }
 
-// actsInTime watches process p, which was found to be idle. It returns true as soon as p makes
-// another operation or ends, and false once p has been silent for [idle.Watch.Patience]. The caller
-// must not hold run.mu.
+// actsInTime watches process p, which was found to be idle. It returns true as soon as p ends or
+// makes another operation, such as a statement or a publish. It returns false once p has been
+// silent for so long that no more work is expected; see [idle.Watch.Patience]. The caller must not
+// hold run.mu.
 func (p *Process) actsInTime() bool {
 	for p.sleep(pollInterval) {
 		p.run.mu.Lock()

@@ -94,9 +94,9 @@ func (p *Process) route(from, to string) (route sandbox.Route, err error) {
 	return route, nil
 }
 
-// standIn returns the address of the proxy of l, for a client that has dialed the address of
-// another server of the same kind. It first tells the proxy that it stands in for that server, if
-// the proxy needs to know.
+// standIn returns the address of the proxy of l, for a client that is redirected there from another
+// server of the same kind, such as a hard-coded database host. If the proxy is an [op.StandIn], it
+// is first told to accept the other server's user and database name.
 func (l *link) standIn() string {
 	if s, ok := l.Client.(op.StandIn); ok {
 		s.StandIn()
@@ -207,7 +207,8 @@ func (h *sandboxOwner) Refused(a sandbox.Address, d sandbox.Decision) {
 	defer r.mu.Unlock()
 	switch {
 	case h.hasEnded() && a.Port == r.Database.Port:
-		// The process was killed while it dialed the database, and so has got no proxy.
+		// The dial was refused only because the process had been killed and could no longer get a
+		// proxy for the database. That is no error.
 	case d == sandbox.Silence:
 		r.traffic.notes.Store(fmt.Sprintf("%s is taken for telemetry, and is refused", a), true)
 	case !a.IsLocal():

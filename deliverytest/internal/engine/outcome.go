@@ -14,8 +14,8 @@ import (
 // This file executes a scenario, and compares its final state with the fault-free run. Before it
 // reports a difference, it makes the further runs that may explain the difference.
 
-// An execution is the result of one run of a scenario. It keeps the final state, so that the
-// comparison can be repeated when the test has learned more.
+// An execution is the result of one run of a scenario. It keeps the final state, so that the state
+// can be compared again after further runs have shown, for example, which values are generated.
 type execution struct {
 	// Outcome holds what package judge needs to pass or fail the scenario, such as the right final
 	// states, the differences from them, and the trace.
@@ -25,7 +25,7 @@ type execution struct {
 	// tolerance decides which differences in the final state are tolerated after the faults of the
 	// run.
 	tolerance *judge.Tolerance
-	// faults says how far each fault had got at the end of the run.
+	// faults holds the scenario's faults, and whether each had been injected by the end of the run.
 	faults fault.State
 	// hasRelayed is true if the outbox relay of an in-process test has done anything in the run.
 	hasRelayed bool
@@ -33,10 +33,10 @@ type execution struct {
 	ended time.Time
 }
 
-// execute makes one run for a scenario, which takes share slots of the semaphore that limits
-// parallel runs. It returns nil, and makes no run, for an outage that would only repeat the
-// scenario with a single failure, because the service does not use the server again after the first
-// error.
+// execute makes one run for a scenario. The run takes share slots of the semaphore that limits
+// parallel runs. execute returns nil, and makes no run, for an outage of a server that the service
+// does not use again after the first error: the scenario in which the request fails just once has
+// already tested that.
 func (t *Test) execute(scenario *plan.Scenario, share int) *execution {
 	if scenario.Shorter != nil {
 		if shorter := t.executions[scenario.Shorter](); shorter.Err == nil && !shorter.faults.Last().HasLaterOperation {
@@ -46,8 +46,8 @@ func (t *Test) execute(scenario *plan.Scenario, share int) *execution {
 	e := new(execution)
 	from := t.template
 	if scenario.Script == plan.FirstRequest {
-		// t.template holds what the service has stored at its first start, so this scenario begins
-		// with empty servers.
+		// This scenario tests the program's very first start. It begins with empty servers, since
+		// t.template already holds what the program stores as it starts.
 		from = &template{rows: from.rows}
 	}
 	r, err := t.withRun(from, share, func(r *run) (err error) {
@@ -104,8 +104,9 @@ func (t *Test) Outcome(scenario *plan.Scenario) (*judge.Outcome, error) {
 	if scenario.Script == plan.OutOfOrder && differs() {
 		e.tolerance.Inboxes = t.inboxes()
 	}
-	// A value from a coarse clock can be equal in the two fault-free runs, and differ in a later
-	// scenario. A fault-free run that is later still then shows that the value is generated.
+	// A value from a coarse clock, such as the current second, can be equal in the two fault-free
+	// runs and differ in a scenario. Another fault-free run, made after the scenario, shows that
+	// the value is generated.
 	if differs() && t.comparedAt.Before(e.ended) {
 		if err := t.learn(t.template); err != nil {
 			return nil, err
@@ -139,8 +140,8 @@ func (t *Test) isReply(i int) bool {
 }
 
 // findInboxes returns the tables with which the service deduplicates messages. It delivers the
-// first message twice, and returns the tables that are named like an inbox, and after which the
-// second delivery writes and sends nothing.
+// first message twice. A table counts if it is named like an inbox, and if the second delivery uses
+// the table and from then on sends nothing and writes to no other kind of table.
 func (t *Test) findInboxes() (tables []string) {
 	works := [2]*work{handling(0), handling(0)}
 	r, _ := t.withRun(t.template, t.share, func(r *run) error {

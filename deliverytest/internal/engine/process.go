@@ -79,9 +79,9 @@ type Process struct {
 	// ports holds the ports on which the program's executables take requests, as given in
 	// [Command.Port].
 	ports []int
-	// isHeld is true once a background query of this process, the second of a race, has had to wait
-	// for the first process to be paused. The process then counts as started, since it can get no
-	// further.
+	// isHeld is true once this process, the second of a race, has had a background query held back
+	// until the race lets it run. [Process.Run] then stops waiting for the process to become ready,
+	// since the process cannot get any further.
 	isHeld bool
 	// portFor maps each port that the program's code names to the real port that is used in its
 	// place.

@@ -35,8 +35,8 @@ type program struct {
 // becomeProgram makes r a run of an end-to-end test, with the given knowledge of the program's
 // background queries and timing. The caller holds run.mu, unless no other goroutine uses r yet.
 func (r *run) becomeProgram(profile *idle.Profile) {
-	// An outage has fewer attempts than in an in-process test, since the test must wait out the
-	// program's real backoff.
+	// An outage ends after 6 failed attempts, fewer than in an in-process test, since the test must
+	// wait out the program's real backoff between the attempts.
 	r.setSystem(&program{run: r}, 20*time.Second, 6)
 	r.watch.Profile = profile
 	r.relay.IsConcurrent = true
@@ -44,10 +44,10 @@ func (r *run) becomeProgram(profile *idle.Profile) {
 	r.relay.Operations = append(r.relay.Operations, profile.BackgroundQueries()...)
 }
 
-// decide classifies a statement or HTTP request of process p, and returns what happens to it. An
-// operation for a message may meet any fault. A background query may only fail. A background query
-// or a statement of the start may also be held back, if the scenario needs that. The caller holds
-// run.mu.
+// decide classifies a statement or HTTP request of process p, and returns what happens to it. A
+// request that is made for a message can get any fault, but a background query can only be made to
+// fail. A background query, or a statement that the program makes as it starts, may also be held
+// back if the scenario needs that. The caller holds run.mu.
 func (prog *program) decide(p *Process, o op.Operation) (idle.Request, decision) {
 	request := p.Sends(o, time.Now())
 	if request.IsWork {
@@ -72,9 +72,10 @@ func (prog *program) decide(p *Process, o op.Operation) (idle.Request, decision)
 	return request, d
 }
 
-// holdStart returns the waits that hold back a statement that process p makes as it starts. There
-// are none, unless the scenario slows down the start of a server. For each process but the first,
-// holdStart also adds the statement to the trace. The caller holds run.mu.
+// holdStart returns the actions that hold back a statement that process p makes as it starts. There
+// are none, unless the scenario tests a request that arrives while the program is still starting.
+// For each process but the first, holdStart also adds the statement to the trace. The caller holds
+// run.mu.
 func (prog *program) holdStart(p *Process, o op.Operation) []action {
 	if prog.spawned > 1 {
 		prog.trace.Starts(p.name, o.Text)
@@ -90,19 +91,22 @@ func (prog *program) holdStart(p *Process, o op.Operation) []action {
 // process of a race waits until the race first lets that process run. The caller holds run.mu.
 func (prog *program) holdBackground(p *Process, o op.Operation) (actions []action) {
 	if prog.watch.IsRelay(o.Shape) {
-		// The wait has a limit, because a handler may need the relay's connection.
+		// The relay's poll is held back only for a limited time, because a handler may need the
+		// database connection that the poll occupies.
 		isHeldBack := func() bool { return prog.watch.HoldsRelay }
 		actions = append(actions, pollWhile{condition: isHeldBack, limit: prog.watch.Patience()})
 	}
-	// The relay of a race's second process must not take the rows with which the first process is
-	// to be paused.
+	// The background queries of a race's second process wait until the race lets that process run.
+	// Otherwise its relay could take the outbox rows before the first process has read them and
+	// been paused.
 	awaitsRace := func() bool { return p.IsStandby && p.Phase != idle.Working && !p.hasEnded() }
 	return append(actions, update(func() { p.isHeld = p.isHeld || awaitsRace() }), waitWhile(awaitsRace))
 }
 
-// workFor returns the record of the latest message of process p, since the engine cannot see for
-// which message a program makes a request. If that record has thousands of requests, workFor ends
-// the run and returns nil. The caller holds run.mu.
+// workFor returns the record of what process p has done for its latest message, since the engine
+// cannot see for which message a program makes a request. If p has made thousands of requests for
+// that message, p is stuck in a loop, so workFor ends the run and returns nil. The caller holds
+// run.mu.
 func (prog *program) workFor(p *Process, o op.Operation) *work {
 	// The limit ends a retry loop that has no pause.
 	const maxOperations = 5000
@@ -112,8 +116,8 @@ func (prog *program) workFor(p *Process, o op.Operation) *work {
 		return nil
 	}
 	if prog.onlyRelays && o.Kind == op.Publish && p.work != nil && p.work.HasPolled() {
-		// The relay is publishing. The fault-free run has not shown this publish if the relay only
-		// sends what a handler has failed to publish.
+		// Record the publish as an operation of the relay. The fault-free run has not recorded it
+		// if the relay only sends what a handler has failed to publish.
 		prog.relay.Operations = append(slices.Clip(prog.relay.Operations), o)
 	}
 	return p.work
@@ -126,18 +130,19 @@ func (prog *program) hang(p *Process, o op.Operation, length fault.Hang) (action
 	watch := &prog.watch
 	patience := watch.Patience()
 
-	// First, the operation waits for the next message, if the scenario sends one meanwhile.
+	// If the scenario sends the next message while the request o hangs, o first waits until that
+	// message has been sent.
 	nextMessage := pollWhile{condition: prog.faults.HangsForNextMessage}
 	if length == fault.UntilNextMessage {
-		// The wait has a limit, because the next request may itself wait for the operation that
-		// hangs.
+		// Hold o back only for a limited time, because sending the next request may itself block
+		// until o is done.
 		nextMessage.limit = patience
 	}
 	actions = append(actions, nextMessage)
 
-	// An acknowledgement may be for an event that the service itself has published. The
-	// acknowledgement then waits for the relay to finish, so that a duplicate after the crash can
-	// only come from the event's handler.
+	// The program may be acknowledging a message that its own relay has published. Hold the
+	// acknowledgement back until the relay has finished. A duplicate after a crash at the
+	// acknowledgement can then only come from the message's handler, and not from the relay.
 	if o.Kind == op.Ack && p.work.HasPolled() && watch.HasPoll() {
 		isAtWork := func() bool { return p.IsBusy() || p.AwaitedPoll(false, time.Now()) != "" }
 		actions = append(actions, pollWhile{condition: isAtWork, limit: patience}, update(func() {
@@ -150,10 +155,10 @@ func (prog *program) hang(p *Process, o op.Operation, length fault.Hang) (action
 	if duration == 0 {
 		return actions
 	}
-	// The time for which the test holds the operation must not count against the program.
+	// The time for which the test holds back the request o must not count toward the timeout.
 	actions = append(actions, update(func() { watch.Progress = time.Now().Add(duration + patience) }))
-	// If the program is known to acknowledge early, the operation waits for the acknowledgement,
-	// however slow the machine is.
+	// If the program is known to acknowledge its message before its work is done, hold the request
+	// o back until the acknowledgement has come, however slow the machine is.
 	if watch.IsUnacknowledged &&
 		slices.Contains(prog.faultFree.Works[p.work.Message].Acks, op.Acknowledgement.First()) {
 		lacksAck := func() bool { return p.work.Counts[op.Acknowledgement] == 0 }
@@ -167,8 +172,8 @@ func (prog *program) hang(p *Process, o op.Operation, length fault.Hang) (action
 func (prog *program) task(p *Process, w *work) func() error {
 	switch {
 	case w.IsRelay && p.IsStandby:
-		// Only the second process of a race gets this line, since the relay of the first process
-		// has been running all along.
+		// The trace says "runs its relay" only for the second process of a race, since the relay of
+		// the first process has been running all along.
 		prog.trace.Event(p.name, "runs its relay", "")
 	case !w.IsRelay && !w.isGiven:
 		prog.traceDelivery(p, w.Message)
@@ -186,7 +191,9 @@ func (prog *program) deliverAndWait(p *Process, w *work) error {
 		}
 		prog.locked(func() {
 			prog.checkRefused()
-			// Process.Send resets hasArrived while it waits for the program to subscribe.
+			// The message counts as sent and as arrived from now on. If it goes through a broker,
+			// Process.Send sets hasArrived back to false until the program has subscribed and the
+			// broker has the message.
 			w.isGiven, w.hasArrived = true, true
 			p.Advances(time.Now())
 		})
@@ -196,8 +203,8 @@ func (prog *program) deliverAndWait(p *Process, w *work) error {
 		}
 	}
 	if err := p.awaitIdle(p.Quiet); err != nil && p.IsStandby {
-		// The second process of a race has its own broker, from which no later process would get
-		// the message again.
+		// The second process of a race consumes from a separate broker, which will not redeliver
+		// the message to any later process. So the error is final.
 		return err
 	}
 	return w.handlerErr
@@ -225,7 +232,8 @@ func (prog *program) recordResponse(p *Process, w *work, err error) error {
 		case p.hasEnded(): // the crash is in the trace already
 		case err != nil:
 			prog.trace.Event(p.name, "responds with the error: "+state.Short(err.Error()), "")
-		case w.Delivery == nil: // it was a request, whose success counts as its acknowledgement
+		case w.Delivery == nil:
+			// The test has sent a request, and a successful response counts as its acknowledgement.
 			return prog.admit(p, op.Operation{Kind: op.Ack, Name: op.Acknowledgement, Text: "responds with a success"})
 		}
 		return decision{verdict: op.Pass}
@@ -264,7 +272,7 @@ func (prog *program) sendDuringFault(p *Process, message int) error {
 // the acknowledgement as an operation. The caller holds run.mu.
 func (prog *program) finish(p *Process, _ *work, err error) error {
 	if p.IsStandby {
-		// The relay of the second process would otherwise go on after the race.
+		// End the second process of a race, so that its relay does not keep running after the race.
 		p.end()
 	} else if !p.hasEnded() {
 		p.Phase = idle.Idle
@@ -378,14 +386,16 @@ func (prog *program) race(first, second *work, mayMiss bool) (handlerErrs [2]err
 		err = prog.stop(b)
 	}
 	if err == nil {
-		// The first process may have exited, or may find rows that the second process has left.
+		// Wait until the first process is idle again. It may have exited and need a restart, or its
+		// relay may find outbox rows that the second process has not sent.
 		handlerErrs[0], err = prog.perform(first)
 	}
 	return handlerErrs, err
 }
 
-// relayWork returns the job that makes the outbox relay read the rows of the given message. That
-// job is simply to handle the message, since the relay of a program picks up the rows by itself.
+// relayWork returns the work that makes the outbox relay read the rows of the given message. That
+// work is a plain delivery of the message, since the relay of a program picks up the rows by
+// itself.
 func (prog *program) relayWork(message int) (*work, error) { return handling(message), nil }
 
 // checkTime ends the run if the call c has lasted, and the program has made no progress, for longer
@@ -396,7 +406,8 @@ func (prog *program) checkTime(c *call, multiple time.Duration) error {
 	limit := multiple*prog.watch.Timeout + prog.watch.Slack()
 	p := prog.processes[len(prog.processes)-1]
 	if !p.hasOperated && prog.watch.Learner == nil {
-		// The program is known to start, and may only be slow because many runs start at once.
+		// Allow more time for the process's first request. An earlier run has shown that the
+		// program can start, so it may only be slow because many runs start at once.
 		limit += 2 * prog.watch.Timeout
 	}
 	if prog.faults.Last().Kind.IsNoticedLate {

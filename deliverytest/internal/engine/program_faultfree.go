@@ -26,25 +26,26 @@ import (
 // ends all runs that rely on that fault-free run, and the test begins again with longer waits.
 var errOutdated = errors.New("the program has gone on working after it seemed to be done")
 
-// exploreProgram is [Test.Explore] for an end-to-end test. If the program does late work that the
-// fault-free run has missed, exploreProgram learns to wait for that work and begins again, for at
-// most four attempts.
+// exploreProgram is [Test.Explore] for an end-to-end test. If the program does more work after it
+// seemed idle in a fault-free run, exploreProgram learns to wait for that work and begins again,
+// for at most four attempts.
 func (t *Test) exploreProgram() ([]*plan.Scenario, []string, error) {
 	const maxAttempts = 4
 	for attempt := 1; ; attempt++ {
 		scenarios, notes, err := t.planScenarios(t.makeFaultFreeRunsOfProgram)
 		t.workers.Wait()
 		if err == nil && t.IsPartial && t.fixedPort == 0 {
-			// No scenarios have run ahead, so the first run has had no time to show late work. It
-			// is watched now.
+			// Watch whether the program of the first fault-free run does more work after it seemed
+			// idle. Usually that shows while the scenarios run, but none has run yet if only some
+			// are selected, as with go test -run.
 			t.first.goesOnWithin(t.first.watch.Timeout / 8)
 		}
 		late := t.outdated.Load()
 		t.outdated = new(atomic.Pointer[run])
 		switch {
 		case late == nil:
-			// There was no late work. Late work from now on causes no new attempt, and Test.Finish
-			// reports it.
+			// The program has done no work after it seemed idle. If it does such work from now on,
+			// the fault-free runs are not repeated, and Test.Finish reports an error.
 			if waits := t.profile.String(); waits != "" {
 				notes = slices.Insert(notes, 0, "each run waits for "+waits)
 			}
@@ -60,7 +61,8 @@ func (t *Test) exploreProgram() ([]*plan.Scenario, []string, error) {
 }
 
 // learnProfile makes r learn the background queries and the timing of its program. If the program
-// works after it seemed idle, r stores itself in r.outdated.
+// works after it seemed idle, r.outdated is set to r, which ends all runs that rely on what r has
+// learned.
 func (r *run) learnProfile() {
 	r.watch.Learn(time.Now(), func() { r.outdated.CompareAndSwap(nil, r) })
 }
@@ -91,8 +93,9 @@ func (t *Test) makeFaultFreeRunsOfProgram() (err error) {
 		if t.fixedPort == 0 {
 			continue
 		}
-		// A program that needs one particular port cannot stay alive during the other runs, so it
-		// is watched for late work now.
+		// A program that needs one particular port cannot stay alive during the other runs. So wait
+		// for this run to finish, and check right away whether the program does more work after it
+		// seemed idle.
 		both.Wait()
 		if errs[i] != nil || i == 0 && r.goesOnWithin(r.watch.Timeout/4) {
 			return r.explain(cmp.Or(errs[i], errOutdated))
@@ -127,8 +130,8 @@ func (t *Test) makeFaultFreeRunsOfProgram() (err error) {
 }
 
 // learnProgram makes r a fault-free run of a program, and returns its record. The second such run
-// starts a little later and with offset sequences, so that its generated times and IDs differ from
-// the first run's.
+// starts a little later, and its database sequences start at other numbers, so that its generated
+// times and IDs differ from the first run's.
 func (r *run) learnProgram(isSecond bool) (ff faultFreeRun, err error) {
 	if isSecond {
 		time.Sleep(idle.Settling / 2)
@@ -206,17 +209,18 @@ func (prog *program) handleOnce(w *work, before state.Snapshot) (state.Snapshot,
 	}
 }
 
-// lateWorkWindow returns how long to watch an idle program for late work, after the message of w
-// has changed the state from before to now. It returns 0 unless the change looks incomplete. The
-// caller must not hold run.mu.
+// lateWorkWindow returns how long to watch an idle program for further work, after the message of w
+// has changed the state from before to now. It returns 0 unless nothing has changed, or a program
+// with a broker has published nothing for the first message. The caller must not hold run.mu.
 func (prog *program) lateWorkWindow(w *work, before, now state.Snapshot) time.Duration {
 	switch {
 	case len(prog.diff(before, now)) == 0:
 		// Nothing has changed, so the program may not have begun its work.
 		return prog.watch.Timeout / 4
 	case w.Message == 0 && len(prog.current.linksTo(isBroker)) > 0 && !now.HasMessages():
-		// Nothing is published yet. The broker's client may be filling a batch, which the next
-		// message would join.
+		// Nothing is published yet. Wait briefly, since the broker's client may be holding a
+		// publish in a batch, which would otherwise be sent together with the publishes for the
+		// next message.
 		return idle.ShortPeriod
 	}
 	return 0
@@ -274,7 +278,8 @@ func (r *run) learnFromLateWork() *idle.Profile {
 	var since time.Time
 	r.locked(func() { window = l.Window(time.Now()) })
 	hasWorked := true
-	// A relay may send one row at a time, so there may be a round of late work for each message.
+	// Watch the program until it stays idle for a whole window. A relay may send one row at a time,
+	// so the program may resume its work once for each message.
 	for round := 0; window > 0 && hasWorked && round <= len(r.Messages)+1; round++ {
 		r.current.sleep(idle.ShortPeriod)
 		since = time.Now()

@@ -81,8 +81,9 @@ func (p *Process) Run(c Command) error {
 		return err
 	}
 	if isLater && c.Port == 0 {
-		// The signs of readiness say nothing about a program's second or later executable, since
-		// the first already subscribes or polls. Run waits for a new connection instead.
+		// A subscription or a poll does not show that a program's second or later executable is
+		// ready, since the first executable already subscribes or polls. Run waits for a new
+		// connection to a proxy instead.
 		deadline := time.Now().Add(r.watch.Timeout / 4)
 		p.sleepWhile(func() bool { return p.connections() == connections && time.Now().Before(deadline) })
 		p.sleep(idle.ShortPeriod)
@@ -164,9 +165,9 @@ func (p *Process) build(c Command) (binary command.Binary, err error) {
 }
 
 // reserveFixed reserves the port with the given number for an executable that listens on exactly
-// that port, and waits while another test has that port. It does nothing for the number 0, or for a
-// port that the test has got from [Process.FreePort] or has moved with [Process.Addr]. The caller
-// must not hold run.mu.
+// that port, and waits while another test has that port. It does nothing for the number 0, for a
+// port from [Process.FreePort], or for a port that [Process.Addr] has replaced by a free port. The
+// caller must not hold run.mu.
 func (p *Process) reserveFixed(number int, binary command.Binary) error {
 	r := p.run
 	r.mu.Lock()
@@ -266,7 +267,7 @@ func (p *Process) missingForStart(port int) string {
 	case port != 0:
 		return p.closedPort(port)
 	case learner == nil:
-		// There is no need to wait: the program's tables exist, and an earlier run has learned
+		// The program counts as ready at once: its tables exist, and an earlier run has learned
 		// which statements it makes as it starts.
 		return ""
 	case slices.ContainsFunc(p.linksTo(isBroker), func(l *link) bool { return l.consumer.IsSubscribed() }):

@@ -47,11 +47,13 @@ func (r *run) interleave(a, b *Process, first, second *work, mayMiss bool) (hand
 		r.mu.Unlock()
 		delay = min(delay+200*time.Microsecond, 10*time.Millisecond)
 		switch {
-		case p == b && calls[1] == nil: // the second process has its first turn
+		case p == b && calls[1] == nil:
+			// The second process may run for the first time, so begin its work.
 			calls[1] = r.begin(b, second)
 		case !works && calls[1] == nil && !mayMiss: // the first process has finished without being paused
 			return handlerErrs, r.giveUp(judge.Unreached, r.faults.Missed())
-		case !works && calls[1] == nil: // the pause was optional, so the second process just follows
+		case !works && calls[1] == nil:
+			// The first process has finished unpaused, as mayMiss allows.
 			r.locked(func() {
 				r.faults.Skip()
 				r.turn = b

@@ -103,7 +103,7 @@ type run struct {
 	// fixedPort is a port that the program listens on under its hard-coded number, because the test
 	// has not moved it to a free port. It is 0 if there is no such port.
 	fixedPort int
-	// faults holds the faults of the run's scenario, and how far each has got.
+	// faults holds the faults of the run's scenario, and tracks whether each has been injected yet.
 	faults fault.State
 	// watch holds the timeout and what is known about the program's background queries and timing,
 	// with which package idle decides when a process is done.
@@ -140,8 +140,8 @@ type system interface {
 	// belongs to. It returns nil if there is none, or if o is not allowed and workFor has ended the
 	// run. The caller holds run.mu.
 	workFor(p *Process, o op.Operation) *work
-	// hang returns the waits that hold back the request o of process p during a fault, for the
-	// given length. The caller holds run.mu.
+	// hang returns the actions that hold back the request o of process p during a fault. length
+	// says until when, such as until the next message has been sent. The caller holds run.mu.
 	hang(p *Process, o op.Operation, length fault.Hang) []action
 	// task returns a function that makes process p do w: handle a message, or run the outbox relay.
 	// It adds the start of w to the trace. The caller holds run.mu, but calls the function without
@@ -151,8 +151,9 @@ type system interface {
 	// relay, with err. It returns the error that the broker or the client sees. The caller holds
 	// run.mu.
 	finish(p *Process, w *work, err error) error
-	// mayLease reports whether the service may store leases or backoffs, so that a shift of the
-	// stored timestamps is worth a line in the trace. The caller holds run.mu.
+	// mayLease reports whether the service may store leases or backoffs. Only then does the trace
+	// mention that the engine has moved the stored timestamps into the past to end them. The caller
+	// holds run.mu.
 	mayLease() bool
 
 	// perform makes the current process do w, such as handling a message, and waits until it is
@@ -339,8 +340,8 @@ func (r *run) spawn(resumed *work, isStandby bool) (*Process, error) {
 		p.handle, err = r.Start(p)
 		switch {
 		case resumed != nil && p.is(idle.Ended):
-			// The new process has taken over the unfinished message, and has ended because of the
-			// same fault. That is no error of the test's Start function.
+			// The new process has taken over the unfinished message, and has already ended because
+			// of an injected fault. That is no error of the test's Start function.
 			return nil
 		case err == nil && p.handle == nil:
 			return errors.New("it has returned no handler")
