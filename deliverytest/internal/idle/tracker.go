@@ -24,8 +24,8 @@ const (
 )
 
 // A Tracker follows the activity of one process, in order to tell when the process is idle. It
-// sorts the statements of a program into work on a message, background queries, and statements of
-// the start.
+// sorts the statements of a program into work on a message, background queries such as polls, and
+// statements that the program makes while it starts up.
 //
 // The handler and the relay of a program run at the same time, so the name of an operation must not
 // depend on how far the other has got. BEGIN therefore does not count as an operation, since
@@ -82,8 +82,8 @@ type transaction struct {
 
 // A round counts the executions of one background query since the latest activity of its process.
 type round struct {
-	// event is the value of [Tracker.Events], the process's activity counter, for which count and
-	// empty hold. Both start again from 0 when that value changes.
+	// event is the value that [Tracker.Events], the process's activity counter, had when the
+	// query's executions were counted. The counts start again from 0 when Events changes.
 	event int
 	// count is how often the process has sent the query since its latest activity.
 	count int
@@ -99,9 +99,9 @@ type repetition struct {
 	response op.Response
 	// at is the time of the latest response to the statement.
 	at time.Time
-	// isIdleLoop is true if the statement has come again after more than [ShortPeriod], and since
-	// then has changed nothing and has always got the same response. It is then treated as a
-	// background query.
+	// isIdleLoop is true if the process has repeated the statement after a pause of more than
+	// [ShortPeriod], and the statement has since changed nothing and always got the same response.
+	// The statement is then treated as a background query.
 	isIdleLoop bool
 }
 
@@ -148,8 +148,9 @@ type Request struct {
 	// IsBackground is true if the request is a background query, which the program makes even
 	// without a message.
 	IsBackground bool
-	// IsOfStart is true if the request is neither work on a message nor a background query. That is
-	// mostly a statement of the program's start, but also a BEGIN.
+	// IsOfStart is true if the request is neither work on a message nor a background query. Most
+	// such requests are statements that the program makes while it starts up, but a BEGIN is one
+	// too.
 	IsOfStart bool
 	// event is the value of [Tracker.Events], the process's activity counter, when the request was
 	// sent. It shows whether the process has done anything else before the response arrived.
@@ -169,8 +170,8 @@ func (req Request) PollName() op.Name {
 // and HTTP request of a program.
 func (t *Tracker) Sends(o op.Operation, now time.Time) Request {
 	req := Request{Operation: o, event: t.Events}
-	// A transaction that is open on another connection may be the relay's, so it says nothing about
-	// this statement.
+	// Do not mark the statement as made outside the process's open transaction: that transaction
+	// may belong to the outbox relay, and have nothing to do with the statement.
 	req.IsOutsideTx = false
 	if l := t.watch.Learner; l != nil && !o.IsTxControl() {
 		l.recordRequest(t, o, now)
@@ -188,13 +189,15 @@ func (t *Tracker) Sends(o op.Operation, now time.Time) Request {
 	case t.Work == nil, role == background, role == atStart:
 		req.IsBackground = role == background
 	case role == unseen && t.watch.Learner != nil && t.Phase == Idle && o.IsStatement():
-		// A new statement between two messages belongs to neither message. If it changes rows, the
-		// Learner records that the run has declared the program idle too soon.
+		// While the program's profile is being learned, a statement that is first seen between two
+		// messages counts as work on neither message. If the statement changes rows, the Learner
+		// records that the run has declared the program idle too soon.
 	case t.unknown[o.Shape].isIdleLoop:
 		// A slow loop that finds nothing must not keep the process from becoming idle.
 		req.IsBackground = true
-		// The statement is still counted, because it may be a retry that waits for a lease to end.
-		// Hurry detects such retries by their count.
+		// Count the statement for the current message although it is treated as a background query:
+		// it may be a retry that waits for a lease to end, and Hurry detects such retries by their
+		// count.
 		t.Work.Counts[o.Name]++
 	default:
 		// After a restart, the message can be redelivered before the test's Start function has
@@ -241,7 +244,8 @@ func (t *Tracker) Receives(req Request, response op.Response, now time.Time) (ha
 		t.Acts(now)
 		tx.lastOperation = req.Name.String()
 	case response.HasFailed, !req.IsBackground:
-		// Only a successful background query says whether there is work.
+		// A failed request, or a request that is not a background query, does not show whether a
+		// background loop has work to do.
 	case req.event == t.Events && (response.Rows == 0 || u.isRelay() && !u.showsWork(response)):
 		// The query has found no work, and the process has done nothing since it sent the query.
 		current := t.roundOf(req.Shape)
@@ -273,7 +277,8 @@ func (t *Tracker) followUnknown(req Request, response op.Response, now time.Time
 	isSame := !last.at.IsZero() && response == last.response
 	isIdleLoop := hasNoEffect && isSame && (last.isIdleLoop || now.Sub(last.at) > ShortPeriod)
 	t.unknown[req.Shape] = repetition{response, now, isIdleLoop}
-	// The loop was idle and has now found work, which counts as an activity of the process.
+	// A background loop whose statement kept finding nothing has now got a different response or
+	// changed rows. Count that as an activity of the process.
 	if last.isIdleLoop && !isIdleLoop {
 		t.Acts(now)
 	}
@@ -323,15 +328,17 @@ func (t *Tracker) AwaitedPoll(isBlocked bool, now time.Time) string {
 		_, hasPolled := t.rounds[shape]
 		switch {
 		case t.hasShownNoWork(shape):
-			// This poll needs no further waiting.
+			// The poll with this shape has shown that its loop has nothing to do, so do not wait
+			// for the poll to run again.
 		case isFollower && !hasPolled && now.Sub(t.Last) > w.Patience():
-			// Only the leader makes this poll, so the follower is not expected to.
+			// Only the replica that is elected leader makes the poll with this shape. This process
+			// is a follower, so do not wait for it to poll.
 		default:
 			return "repeat its poll " + w.shapes[shape].name.String()
 		}
 	}
-	// In a run that is still finding the program's loops, a background query that has come only
-	// once gets the time to come again, since it is not known yet whether the query is a poll.
+	// While the program's profile is being learned, wait for each background query that the program
+	// has sent only once to be sent again, since it is not known yet whether the query is a poll.
 	for _, u := range w.shapes {
 		if w.Learner != nil && u.role == background && u.count == 1 && now.Sub(u.last) < 2*ShortPeriod {
 			return "repeat " + u.name.String()
@@ -342,12 +349,13 @@ func (t *Tracker) AwaitedPoll(isBlocked bool, now time.Time) string {
 
 // hasShownNoWork reports whether a polling query has shown that there is nothing to do: since the
 // process's last operation (a statement or call for a message), the poll has found nothing, or has
-// come twice without leading to another operation. shape is the query's text without its values.
+// run twice without leading to another operation. shape is the query's text without its values.
 //
 // A poll may have read its clock or taken its snapshot before that last operation, and so miss a
-// new row. Usually the unsent row then shows as a difference from the expected final state, and the
-// run waits on. But if no final state is expected, or a fault is still waiting for the relay, the
-// first poll is not trusted.
+// new outbox row. Usually that is harmless, because the run keeps waiting while its state differs
+// from the expected final state. But a fault-free run has no expected state, and a fault that is
+// still to be injected may need the relay to find the row. In these two cases the first poll is not
+// counted, unless the relay has already found work for the current message.
 func (t *Tracker) hasShownNoWork(shape string) bool {
 	r := t.roundOf(shape)
 	uncounted := 0
@@ -363,25 +371,29 @@ func (t *Tracker) hasShownNoWork(shape string) bool {
 func (t *Tracker) Quiet() time.Duration {
 	switch w := t.watch; {
 	case w.Faults.AwaitsOperation(t.Work) && !w.HoldsRelay:
-		// The statement or call at which the fault is planned has not come yet, and a run that ends
-		// before its fault shows nothing.
+		// The program has not yet made the statement or call at which the fault is planned. Wait
+		// long, because a run that ends before its fault is injected tests nothing.
 		return w.Patience()
 	case w.IsUnacknowledged && w.Mode != Replay:
-		// No acknowledgement follows the work, so silence is the only sign that the work is done.
+		// The service does work that no acknowledgement waits for, so only a long silence shows
+		// that the service has finished.
 		return w.Timeout/10 + 2*w.lag
 	case w.lag > 0:
-		// The program is known to resume work from a timer or queue in memory.
+		// The program is known to pause for up to w.lag, and then to resume work on a message from
+		// a timer or a queue in memory. Wait longer than such a pause.
 		return 2*w.lag + Reaction
 	case w.Mode == FaultFree:
-		// It is not known yet whether the program goes on working after its acknowledgement.
+		// Wait briefly, since a fault-free run has yet to find out whether the program goes on
+		// working after it has acknowledged a message.
 		return Reaction
 	case w.Faults.IsPending():
 		// A later message has a fault. The program might skip the statement or call at which that
 		// fault is planned if its messages came faster than in the fault-free run.
 		return Reaction
 	case w.IsUnacknowledged:
-		// A short silence is enough while a scenario only repeats the fault-free run, since the run
-		// also waits for the state that the fault-free run had at this point.
+		// The scenario is delivering messages just as the fault-free run did. A short silence is
+		// enough, since the run also waits for the state that the fault-free run had after the same
+		// messages.
 		return Reaction
 	}
 	return 0
@@ -409,8 +421,8 @@ func (t *Tracker) Hurry(now time.Time) (expire, shift bool) {
 		// silence is how long the process must have been inactive before its messages are expired,
 		// and also the least time between two expiries.
 		silence = time.Second
-		// repeats is how often the same statement or call must have come, beyond the injected
-		// failures, for the process to count as stuck in a retry loop.
+		// repeats is how often the process must have sent the same statement or call, in addition
+		// to the attempts that the test has made fail, to count as stuck in a retry loop.
 		repeats = 4
 	)
 	w := t.watch
@@ -419,8 +431,9 @@ func (t *Tracker) Hurry(now time.Time) (expire, shift bool) {
 		expire = true
 		t.lastExpiry = now
 	}
-	// A process that keeps repeating a statement or call may be waiting for the lease or the lock
-	// of an earlier delivery to end.
+	// Ask to shift the stored timestamps if the process keeps repeating a statement or call after a
+	// fault: the process may be waiting for a lease or lock from an earlier delivery of the message
+	// to expire.
 	if f.IsInjected() && w.shifted != t.Work &&
 		t.Work.Counts.Max() >= f.Failures()+repeats && now.Sub(w.Progress) > 2*silence {
 		shift = true

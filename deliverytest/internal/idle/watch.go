@@ -30,7 +30,8 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
-// This file holds what the processes of one run share, and derives the run's waiting times from it.
+// This file defines Watch, which holds what one run knows about the timing of the program under
+// test, and computes how long the run waits for that program.
 
 const (
 	// Reaction is the time that the test allows a program for something that the program does
@@ -62,8 +63,8 @@ const (
 // A Watch holds what one run knows about the timing of the program under test. The trackers of all
 // processes of the run share it.
 type Watch struct {
-	// Profile is what the fault-free runs have learned about the program's background queries and
-	// delays.
+	// Profile is what the fault-free runs have learned about the program: which queries it makes in
+	// the background, and how long it takes to finish and acknowledge a message.
 	*Profile
 	// Learner is set in a fault-free run that finds out the program's background queries and
 	// delays. It is nil in a run that only uses those findings.
@@ -82,8 +83,8 @@ type Watch struct {
 	// IsUnacknowledged is true if the service does work that no acknowledgement or response waits
 	// for, so that only silence shows when the work is done.
 	IsUnacknowledged bool
-	// IsStranded is true if a fault has hit the outbox relay, and the relay has left an outbox row
-	// unfinished.
+	// IsStranded is true if a fault was injected into the outbox relay, and a table that the relay
+	// polls still differs from the expected state, as when a row is not marked as sent.
 	IsStranded bool
 
 	// ResponseDelay is the time for which a proxy withholds a response from the program, or 0.
@@ -107,7 +108,8 @@ func (w *Watch) Slack() time.Duration {
 // Patience returns for how long a program must be silent before the test concludes that nothing
 // more will happen, and that a wrong state is therefore final.
 func (w *Watch) Patience() time.Duration {
-	// A slow loop that the test has not seen yet may still release the relay's unfinished row.
+	// Wait longer if a fault has made the outbox relay leave a row unsent: a slow background loop
+	// that the test has not seen yet may still free the row for another attempt.
 	if w.IsStranded {
 		return w.Timeout + w.Slack()
 	}
@@ -125,11 +127,12 @@ func (w *Watch) HangTime(hang fault.Hang, o op.Operation) time.Duration {
 	case hang == fault.ForOnePeriod:
 		return ShortPeriod
 	case o.Kind == op.Ack:
-		// Nothing follows an acknowledgement that could happen too early.
+		// Do not hold back an acknowledgement: it is the last operation for a message, so the
+		// program has no later operation that it could make too early.
 		return 0
 	case o.Kind == op.Publish:
-		// A publish hangs for longer, because a program may also stop waiting for the confirmation,
-		// and take that for a success.
+		// Hold back a publish for longer than other operations, to expose a program that stops
+		// waiting for the broker's confirmation and treats the publish as successful.
 		return max(w.Timeout/4, w.AckDelay*3/2)
 	}
 	return w.AckDelay*3/2 + Reaction

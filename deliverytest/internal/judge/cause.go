@@ -27,8 +27,9 @@ type symptom struct {
 	// wrongResult is the wrong result as the first of the symptom's failed scenarios shows it, such
 	// as a missing row in the table orders.
 	wrongResult
-	// faultGroup names the related kinds of fault under which the wrong result appears, such as
-	// "redelivery". See [Judge.faultGroupOf].
+	// faultGroup is "redelivery" if the wrong result comes from handling a message twice, "" if the
+	// kind of fault does not matter, and otherwise the name of the kind of fault, such as "race".
+	// See [Judge.faultGroupOf].
 	faultGroup string
 	// failures lists the failed scenarios that show the wrong result.
 	failures []*failure
@@ -40,10 +41,11 @@ type symptom struct {
 // explain. Each cause gets one report.
 type cause []*symptom
 
-// kindOf returns the kind of fault under which the named wrong result of f is reported. That is the
-// scenario's own kind, unless one of its [plan.Scenario.RepeatedKinds] shows the same wrong result.
-// For example, an extra row after a backlog is reported under "duplicate" if a plain duplicate
-// causes it too.
+// kindOf returns the kind of fault under which the named wrong result of the failed scenario f is
+// reported. That is f's own kind, unless a scenario of one of the kinds in
+// [plan.Scenario.RepeatedKinds] has failed with the same wrong result. For example, an extra row in
+// a "backlog" scenario is reported under "duplicate" if merely delivering a message twice causes
+// the extra row too.
 func (j *Judge) kindOf(f *failure, name string) *fault.Kind {
 	for _, kind := range f.RepeatedKinds() {
 		if j.isShownBy(func(k *fault.Kind) bool { return k == kind }, name) {
@@ -58,8 +60,9 @@ func (j *Judge) kindOf(f *failure, name string) *fault.Kind {
 // "redelivery" if w comes from handling a message twice, "" if the kind of fault does not matter,
 // and otherwise the name of the kind of fault.
 func (j *Judge) faultGroupOf(f *failure, w wrongResult) string {
-	// The loser of a race does its work again, and so can show the same wrong results as a
-	// redelivery. Any other wrong result of a race, such as a lost update, is a separate bug.
+	// When two handlers race, one of them may do its work again, and so cause the same wrong
+	// results as a redelivered message. Such results go into the group "redelivery". Any other
+	// wrong result of a race, such as a lost update, is a separate bug.
 	kind := j.kindOf(f, w.name)
 	isRedelivery := kind.IsIn(fault.Redelivery)
 	hasOwnWrongResult := slices.ContainsFunc(f.wrongResults, func(w wrongResult) bool {
@@ -113,10 +116,10 @@ func (s *symptom) traits() traits {
 	}
 }
 
-// faultNames returns the list of faults for the call of Service.Accept that a report suggests for
-// tolerating s, such as "crash" or "redelivery, race". The class name "fault" replaces two or more
-// kinds of that class. The class name "redelivery" is used if both a plain duplicate and a kind of
-// the class "fault" show s.
+// faultNames returns the list of faults, such as "crash" or "redelivery, race", for the call of
+// Service.Accept that a report suggests for tolerating s. The word "fault" replaces two or more
+// kinds of the class [fault.AnyFault], such as "crash" and "failure". The word "redelivery" is used
+// instead if s appears both under such a kind and when a message is merely delivered twice.
 func (s *symptom) faultNames() string {
 	faults := 0
 	for _, kind := range s.kinds {
@@ -143,16 +146,17 @@ func (s *symptom) faultNames() string {
 	return strings.Join(names, ", ")
 }
 
-// shareCause reports whether one bug is taken to explain both symptoms, that is, both wrong
-// results. Their [traits], such as being a duplicate, must be equal. In addition, either one
-// scenario shows both symptoms, or both appear under the same group of faults and both come from
-// ignored errors or both from a request that is not atomic.
+// shareCause reports whether one bug is taken to explain the two wrong results a and b. Their
+// [traits], such as being a duplicate, must be equal. In addition, either one scenario has both
+// wrong results, or they have the same faultGroup and the same explanation: the service has
+// acknowledged a message despite an error, or a failed request has had only some of its effects.
 func (j *Judge) shareCause(a, b *symptom) bool {
 	isSwallowed := func(s *symptom) bool {
 		return !slices.ContainsFunc(s.failures, func(f *failure) bool { return !f.IsSwallowed })
 	}
-	// A request that has only some of its effects shows as an extra row or as a missing row,
-	// depending on the statement or call at which the fault was injected.
+	// isPartialRequest reports whether s may come from a failed request that has had only some of
+	// its effects. That one bug causes an extra row or a missing row, depending on the statement or
+	// call at which the fault was injected.
 	isPartialRequest := func(s *symptom) bool {
 		return slices.ContainsFunc(s.failures, func(f *failure) bool {
 			return len(f.Want) > 1 && j.Method == plan.Requests
@@ -166,8 +170,8 @@ func (j *Judge) shareCause(a, b *symptom) bool {
 // Causes groups the scenarios that have failed so far by the bug that explains them, and returns
 // the text of one report for each group.
 func (j *Judge) Causes() (reports []string) {
-	// Group equal wrong results under related faults into symptoms, in the order of their first
-	// appearance.
+	// Make one symptom for each pair of a wrong result, such as "missing orders", and a group of
+	// faults, such as "redelivery", in the order in which the pairs first appear.
 	var symptoms []*symptom
 	for _, f := range j.failed {
 		for _, w := range f.wrongResults {
@@ -205,8 +209,8 @@ func (j *Judge) Causes() (reports []string) {
 
 // report returns the text that describes the suspected bug c to the user: the wrong results, a
 // trace, the command that repeats the scenario, and advice. The trace is from the first scenario
-// that shows the most wrong results of c. A scenario that only repeats the wrong results of other
-// kinds of fault never replaces an earlier choice.
+// that has the most wrong results of c. A scenario whose wrong results [Judge.kindOf] all
+// attributes to other kinds of fault is chosen only if no earlier scenario has a wrong result of c.
 func (j *Judge) report(c cause) string {
 	var shown *failure
 	var wrongResults []wrongResult
@@ -252,8 +256,8 @@ func (c cause) advice() (lines []string) {
 	for _, s := range c {
 		switch name := fmt.Sprintf("%q", s.Pattern()); {
 		case s.name == string(TimedOut):
-			// Accepting a timeout is never suggested, since that would hide whatever the scenario
-			// would have shown.
+			// Never suggest tolerating a timeout with Service.Accept: the scenario has not
+			// finished, so that would hide any bug that the scenario could find.
 			continue
 		case s.isLastUse, s.IsHeader(), state.IsAttempts(s.Source, s.Field):
 			ignorable = addNew(ignorable, name)

@@ -64,8 +64,10 @@ type Judge struct {
 }
 
 // A hiddenResult is a wrong result of a scenario that the test tolerates as a whole, as with
-// Accept("crash at COMMIT", reason). That call then also tolerates this wrong result in a later
-// scenario that can expose the same bugs, as a restart can expose those of a crash.
+// Accept("crash at COMMIT", reason). That call of Accept also tolerates the same wrong result in
+// each later scenario that lists the first scenario's kind of fault in
+// [plan.Scenario.RepeatedKinds]. For example, a restart can cause the same wrong results as a
+// crash.
 type hiddenResult struct {
 	// what is the first argument of the call of Service.Accept that tolerates the scenario, such as
 	// "crash at COMMIT".

@@ -24,8 +24,8 @@ type Outcome struct {
 	// IsSwallowed is true if the fault gave the service an error, and the service acknowledged the
 	// message anyway, without repeating the failed statement or call.
 	IsSwallowed bool
-	// IsStranded is true if the fault has hit the outbox relay, and the relay has left an outbox
-	// row unfinished.
+	// IsStranded is true if the fault was injected into the outbox relay, and a table that the
+	// relay polls still differs from the expected state, as when a row is not marked as sent.
 	IsStranded bool
 	// LacksOperation is true if the scenario ran without its fault, because the service never made
 	// the statement or call at which the fault was planned, and the scenario allows that.

@@ -41,7 +41,8 @@ func (r Relay) maySendTwice(f *fault.State, topic string) bool {
 	sendsThere := slices.ContainsFunc(r.Operations, func(o op.Operation) bool { return o.Message.Topic == topic })
 	switch {
 	case !f.IsReached() && !f.IsInjected(), r.WasIdle:
-		// No fault has happened, or the crash has not interrupted the relay.
+		// The relay has no reason to publish twice: either the run has had no fault, or the relay
+		// had finished its work when its process crashed.
 		return false
 	case r.IsConcurrent && publishes && !sendsThere:
 		// The relay publishes only to other topics.
@@ -51,22 +52,25 @@ func (r Relay) maySendTwice(f *fault.State, topic string) bool {
 		// sent.
 		return true
 	case f.Last().Kind.IsAmbiguous() && sendsThere:
-		// The handler took its successful publish for a failure, and left the message to the relay.
+		// The handler's publish may have succeeded although the handler got an error. The relay
+		// then rightly publishes the same message again from the outbox.
 		return true
 	case !r.IsConcurrent:
 		// In an in-process test, the relay is not running when a fault hits the handler.
 		return false
 	case !f.Last().IsInRelay:
-		// A concurrent relay may be at any point of its work when the handler meets a fault or is
-		// paused. A background loop that neither publishes nor reads an outbox is not a relay.
+		// A relay that runs at the same time as the handler may be between publishing a row and
+		// marking it as sent when the handler meets a fault or is paused. So allow the duplicate if
+		// the program has a relay: a background loop that publishes or reads an outbox.
 		return publishes || r.ReadsOutbox
 	case r.HasLostClaim:
 		// The paused relay has lost its claim on the row, so the other replica's relay may rightly
 		// send the row too.
 		return true
 	default:
-		// Two relays race. If the second has published nothing, the paused relay has stopped
-		// waiting for its publish and has sent the duplicate itself.
+		// The relays of two replicas race, and the test has paused the first relay. If the second
+		// relay has published nothing, the duplicate is a legitimate retry by the first relay,
+		// which gave up waiting for its paused publish.
 		return !r.HasRivalPublished
 	}
 }
@@ -103,8 +107,9 @@ type Tolerance struct {
 	// HasLostConfirmation is true if a real broker has stored a published message, but the
 	// publisher has not received the confirmation.
 	HasLostConfirmation bool
-	// Inboxes lists the deduplication tables in which an out-of-order message may add a row,
-	// although the message must otherwise change nothing.
+	// Inboxes lists the tables in which the service records the messages that it has handled, for
+	// deduplication. An extra row in these tables is tolerated. Inboxes is set only for a scenario
+	// with an out-of-order message, which must change nothing else.
 	Inboxes []string
 }
 
@@ -129,8 +134,9 @@ func (t *Tolerance) Differences(
 ) (fewest []state.Difference, tolerated []string) {
 	got = got.Without(state.Patterns(t.Ignored))
 	var attempts []string
-	// isAttempts selects the tables and columns that are named like a record of attempts, and that
-	// only a fault makes the service write. They are left out of the comparison.
+	// isAttempts reports whether to leave a table or column out of the comparison because it only
+	// records failed attempts: it has a name such as "retry_count", an operation may have failed in
+	// this run, and the fault-free run does not write it.
 	isAttempts := func(source, field string) bool {
 		if !t.mayHaveFailed() || !state.IsAttempts(source, field) || t.isWrittenWithoutFault(source, field) {
 			return false
@@ -150,9 +156,9 @@ func (t *Tolerance) Differences(
 			}
 			return why != ""
 		})
-		// Two right states can be equally close: a row without its event is either an extra row or
-		// a missing event. Prefer to report the event, since the event is what other services
-		// notice.
+		// Two expected states can be equally close to the final state: a row whose message was not
+		// published counts either as an extra row or as a missing message. Prefer to report the
+		// missing message, since that is what other services notice.
 		isClearer := len(differences) == len(fewest) && len(differences) > 0 &&
 			!state.IsTable(differences[0].Source) && state.IsTable(fewest[0].Source)
 		if i == 0 || len(differences) < len(fewest) || isClearer {
@@ -183,7 +189,8 @@ func (t *Tolerance) whyTolerated(d state.Difference) string {
 	case d.Kind == state.Missing && t.HasShiftedTimes && t.Relay.Uses(d.Source, "DELETE "):
 		return "which a loop has deleted when time had passed"
 	case d.Expires && t.mayHaveFailed() && !t.isWrittenWithoutFault(d.Source, ""):
-		// An example is a Redis lock that a crashed process has not released.
+		// Tolerate data that expires by itself and that the fault-free run does not write, such as
+		// a Redis lock that a crashed process has not released.
 		return "which only a fault leaves, and which expires"
 	case d.Kind == state.Extra && slices.Contains(t.Inboxes, d.Source):
 		return "which stops a duplicate"

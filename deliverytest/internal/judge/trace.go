@@ -43,8 +43,8 @@ type line struct {
 	process string
 	// text describes the event, or is the text of the operation, such as an SQL statement.
 	text string
-	// remark is printed after an arrow to point out what happened at this line, such as "FAILS". It
-	// may be empty.
+	// remark says what happened to the operation or event, such as "FAILS". The report prints it
+	// after the line's text and an arrow. It may be empty.
 	remark string
 	// isOperation is true for a statement, publish or other call of the service, and false for
 	// another event, such as the start of a process.

@@ -49,8 +49,10 @@ func (j *Judge) wrongResultsOf(s *plan.Scenario, o *Outcome) (wrongResults []wro
 	case o.Err != nil:
 		return []wrongResult{{name: string(o.problem()), text: o.Err.Error()}}
 	case len(o.Differences) == 0 && j.AcksEarly && len(s.Faults) == 0:
-		// After a fault, a right final state shows that the work is done. Without a fault, the
-		// state may be right only because the program has not handled the duplicate yet.
+		// Report the scenario as inconclusive. The program acknowledges before its work, so the
+		// final state may be right only because the program has not handled the duplicate message
+		// yet. After an injected fault, by contrast, a right final state shows that the work is
+		// done.
 		return []wrongResult{{
 			name: earlyAck,
 			text: "the program acknowledges before its work or not at all, so that nothing shows when that is done",
@@ -124,8 +126,9 @@ func covers(what string, kind *fault.Kind, w wrongResult) bool {
 // the whole scenario s, whatever its wrong results are. These forms do:
 //
 //   - "ignored errors", if the service has acknowledged its message after an error;
-//   - the bare name of a kind with [fault.Kind.IsAcceptedByName], such as "race";
-//   - "fault" and an operation, such as "fault at COMMIT", for each kind of that class;
+//   - a kind of fault alone, such as "race", if the kind has [fault.Kind.IsAcceptedByName];
+//   - "fault" and an operation, such as "fault at COMMIT", if s injects a crash, an error or
+//     another fault of the class [fault.AnyFault] at that operation;
 //   - the scenario's label, such as "crash at COMMIT".
 func coversScenario(what string, s *plan.Scenario, o *Outcome) bool {
 	switch {

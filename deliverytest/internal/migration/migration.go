@@ -18,8 +18,8 @@ import (
 type File struct {
 	// Name is the file's name, without its directory.
 	Name string
-	// Statements holds the requests to send, in order and on one connection. For most files it has
-	// a single element with all of the file's SQL statements.
+	// Statements holds the SQL texts to execute, in order and on one connection. For most files it
+	// has a single element with all of the file's SQL statements.
 	Statements []string
 }
 
@@ -59,8 +59,9 @@ func Read(path string, dialect Dialect) ([]File, error) {
 		files = append(files, File{filepath.Base(path), statements})
 		isGoose = isGoose || bytes.Contains(data, []byte("+goose "))
 	}
-	// Skip the files that the service's migration tool skips. A unique key in such a file would
-	// protect the test's database, but is missing in production.
+	// Skip the files that the service's migration tool, goose or golang-migrate, skips because of
+	// their names. Otherwise the test's database could get a unique constraint that production
+	// lacks, and that would hide duplicate rows.
 	applied := golangMigrateName
 	if isGoose {
 		applied = gooseName
@@ -90,7 +91,7 @@ func list(path string) (paths []string, err error) {
 		case goMigrationName.MatchString(name) && !strings.HasSuffix(name, "_test.go"):
 			return nil, fmt.Errorf("%s is written in Go, so Setup must call the service's own code for its migrations", name)
 		case strings.EqualFold(filepath.Ext(name), ".sql") && !downName.MatchString(name) && name[0] != '.' && !e.IsDir():
-			paths = append(paths, path+string(filepath.Separator)+name) // filepath.Join would remove a "..", which go test's cache needs to track the file
+			paths = append(paths, path+string(filepath.Separator)+name) // not filepath.Join, which removes ".." from the path that go test's cache checks for changes
 		}
 	}
 	if paths == nil {

@@ -43,10 +43,10 @@ var (
 	setsDelimiter = regexp.MustCompile(`(?i)^DELIMITER +([^\s\w']+)\s*$`)
 )
 
-// up returns the part of a migration file that migrates up. That part stays one request, and so is
-// one transaction in PostgreSQL, unless the file asks to run without a transaction. It is then
-// split as goose splits it: after each line that ends a statement, except between the annotations
-// StatementBegin and StatementEnd.
+// up returns the SQL of a migration file that applies the migration, without the SQL that undoes
+// it. The result is a single string, which PostgreSQL runs as one transaction. If the file asks to
+// run without a transaction, the SQL is instead split as goose splits it: after each line that ends
+// a statement, except between the annotations StatementBegin and StatementEnd.
 func up(text string, dialect Dialect) ([]string, error) {
 	if !utf8.ValidString(text) || strings.Contains(text, "\x00") {
 		return nil, errors.New("is not saved as UTF-8")

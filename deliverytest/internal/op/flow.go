@@ -22,8 +22,9 @@ func Stops(g Gate, topic string) bool {
 	return ok && s.StopsAt(topic)
 }
 
-// A SelfConsumer is a broker's proxy that withholds messages when [Stops] says so, and can tell
-// which topics the service both publishes to and consumes.
+// A SelfConsumer is a broker's proxy that can tell which topics the service both publishes to and
+// consumes. It supports the test option StopAt: it keeps the messages of the topics listed there
+// from the service's consumers (see [Stops]).
 type SelfConsumer interface {
 	// OwnTopics returns the topics that the service has published to and also consumes. It may be
 	// called after the process has ended.

@@ -108,13 +108,14 @@ func Acknowledge(g Gate, text, own string) bool {
 
 // A Requeue describes a consumer's request that the broker deliver a message again.
 type Requeue struct {
-	// Limit is the number of deliveries after which the broker drops the message, or 0 if there is
-	// no limit.
+	// Limit is the number of deliveries after which the broker drops the requeued message, or 0 if
+	// there is no limit.
 	Limit int
 
 	// IsDelayed is true if the consumer has asked for a delay before the next delivery.
 	IsDelayed bool
 
-	// Skipped is the part of the requested delay that the proxy leaves out to keep the test fast.
+	// Skipped is the time by which the proxy has shortened the redelivery delay that the consumer
+	// asked for, to keep the test fast.
 	Skipped time.Duration
 }

@@ -96,7 +96,7 @@ func ListenUnused() (net.Listener, error) {
 			recentPorts.next = (recentPorts.next + 1) % len(recentPorts.ring)
 			return listener, nil
 		}
-		defer listener.Close() // While the listener is open, the system cannot offer its port again.
+		defer listener.Close() // Keep the recently used port taken, so that the next try gets another.
 	}
 }
 
@@ -182,7 +182,8 @@ func (l *Link) Cut() {
 
 // Interrupt simulates a network failure or a restart of the server. It closes the link's open
 // connections, waits until the server has dealt with their end, and returns how many it has closed.
-// The link's first own connections belong to the test, and stay open.
+// The argument own is the number of connections that the test itself made before the service
+// connected. Those connections stay open.
 //
 // Like a server that is not back yet, the link then rejects as many new connections as Interrupt
 // has closed, and accepts connections again afterwards.

@@ -40,7 +40,8 @@ func NameOf(text string) Name {
 	return Name{Verb: verb, Target: target}
 }
 
-// String returns the stored form of n, such as "UPDATE orders" or "COMMIT after UPDATE orders".
+// String returns n as users write it in subtest names and in calls of Accept, such as "UPDATE
+// orders" or "COMMIT after UPDATE orders".
 func (n Name) String() string {
 	text := n.Verb
 	switch {
@@ -95,7 +96,8 @@ func (n Name) First() ID { return ID{Name: n, Occurrence: 1} }
 // IsZero reports whether id is the zero ID, which stands for no operation.
 func (id ID) IsZero() bool { return id == ID{} }
 
-// String returns the stored form of id, such as "relay publish orders (2)".
+// String returns id as it appears in the names of subtests, such as "relay publish orders (2)" for
+// the outbox relay's second publish to orders.
 func (id ID) String() string {
 	text := id.Name.String()
 	if id.Phase == Relaying {

@@ -94,15 +94,17 @@ type Operation struct {
 	IsMigration bool
 
 	// IsAtomic is true for an autocommit write whose commit the proxy cannot postpone, such as a
-	// Redis command. The engine cannot pause such a write before its commit, as [Hold] does.
+	// Redis command. The engine therefore cannot use [Hold] to pause such a write between its
+	// execution and its commit.
 	IsAtomic bool
 
 	// MayLoseTx is true for a statement that follows a write in the same transaction, on a server
 	// where a deadlock rolls back the whole transaction and other errors do not, as in MySQL.
 	MayLoseTx bool
 
-	// Lock is the key pattern of an expiring lock that the operation tries to take or, if Unlocks
-	// is true, deletes. If Lock is not empty, the operation's [Client] is a [Locker].
+	// Lock names the expiring lock that the operation tries to take or, if Unlocks is true,
+	// deletes. It is a Redis key pattern, such as "lock:*" for the key "lock:17". If Lock is not
+	// empty, the proxy that reports the operation implements [Locker].
 	Lock string
 
 	// Unlocks is true if the operation deletes the lock that Lock names, without checking which
@@ -133,7 +135,8 @@ type Operation struct {
 
 // An HTTPRequest holds the data of a request to a stubbed HTTP API.
 type HTTPRequest struct {
-	// Params holds the variable parts of the URL, under keys such as "(path).2" and "(query).page".
+	// Params holds the URL's query parameters, and the segments of its path that look like IDs. For
+	// /charges/17?page=3, it has 17 under the key "(path).2" and 3 under "(query).page".
 	Params map[string]string
 
 	// Body is the request's body, decompressed. A form has been converted to JSON.
@@ -144,8 +147,8 @@ type HTTPRequest struct {
 	// Secrets holds the values in the request that may be secret, and that reports must not show.
 	Secrets []string
 
-	// Volatile holds the secrets that a client may renew between two runs, such as access tokens.
-	// They are left out when the requests of two runs are compared.
+	// Volatile holds the secret values in the request that may differ from run to run, such as
+	// access tokens. These values are ignored when the requests of two runs are compared.
 	Volatile []string
 }
 
@@ -169,8 +172,9 @@ func (o Operation) IsTxControl() bool {
 	return o.Kind == Begin || o.Kind == Commit || o.Kind == Rollback
 }
 
-// Table returns the first table or key pattern that a statement names.
-// It returns "" for any other operation, and for a statement that begins or ends a transaction.
+// Table returns the first table that an SQL statement names, or the key pattern of a Redis command,
+// such as "lock:*" for the key "lock:17". It returns "" for any other operation, and for a
+// statement that begins or ends a transaction.
 func (o Operation) Table() string {
 	if !o.IsStatement() || o.IsTxControl() {
 		return ""
@@ -253,8 +257,8 @@ type Work struct {
 	// for a direct call or an HTTP request.
 	Delivery *Delivery
 
-	// Unrouted holds the topics of those publishes in Operations that none of the service's own
-	// queues has taken.
+	// Unrouted holds each topic to which the service has published a message that the broker has
+	// routed to none of the service's own queues.
 	Unrouted map[string]bool
 }
 
@@ -275,8 +279,8 @@ func (w *Work) Add(o Operation) ID {
 	return o.ID()
 }
 
-// HasPolled reports whether an outbox relay has taken part in w: either w consists of rounds of the
-// relay, or one of its operations is a poll.
+// HasPolled reports whether w includes work of the outbox relay: either w records only the relay's
+// requests, or one of w's operations is a query with which the relay has found work.
 func (w *Work) HasPolled() bool { return w.IsRelay || slices.ContainsFunc(w.Operations, Is(Poll)) }
 
 // Routed returns a copy of the first n elements of w.Operations, in which IsUnrouted is set for

@@ -32,8 +32,8 @@ type Probe struct {
 	Supports []op.Verdict
 
 	// Errors maps a fault that is injected into the write to a text that the error of Write must
-	// contain, such as "429" for Throttle. An entry for Misroute says that the client is told of
-	// the lost message.
+	// contain, such as "429" for [op.Throttle]. Write must return an error for each listed fault,
+	// even for [op.Misroute], which otherwise loses a published message silently.
 	Errors map[op.Verdict]string
 
 	// IsUnconfirmed is true if Write does not wait for a response from the server, so that the client
@@ -136,7 +136,7 @@ func (p Probe) cases() ([]testCase, error) {
 	// A fault in the response comes too late to undo the write.
 	for _, v := range verdicts {
 		switch v {
-		case op.Pass: // Pass for both verdicts has been added above.
+		case op.Pass: // The first loop has added the case with no fault in the write or its response.
 		case op.Fail, op.Cut:
 			cases = append(cases, testCase{op.Pass, v, behavior{effects: 1, fails: true}})
 		default:
@@ -144,8 +144,8 @@ func (p Probe) cases() ([]testCase, error) {
 		}
 	}
 
-	// With Hold, the write is still uncommitted when its response gets a fault, so it has no
-	// effect.
+	// The verdict Hold makes the proxy commit the write only after its response has passed. A fault
+	// in the response therefore leaves the write without effect.
 	if slices.Contains(supported, op.Hold) {
 		cases = append(cases,
 			testCase{op.Hold, op.Cut, behavior{fails: true}},
@@ -213,9 +213,10 @@ func withLink(server op.Server, g *gate, use func(*op.Link) error) error {
 	return use(l)
 }
 
-// A gate stands in for the engine. It gives the proxy fixed decisions, such as Fail, for the first
-// write and for its response. It cuts the connection of each later write, so that a client
-// library's retry cannot hide the fault.
+// A gate is a fake [op.Gate], which tells a proxy which faults to inject. It returns the verdicts
+// in its fields before and after, such as Fail, for the first write and for that write's response.
+// It cuts the connection of each later write, so that a client library's retry cannot hide the
+// fault.
 type gate struct {
 	// before is what the proxy is told to do with the first write, such as Pass or Fail.
 	before op.Verdict
@@ -275,8 +276,9 @@ func (g *gate) Refuse(why string) {
 }
 
 // check returns an error if the proxy has reported the first write's response more than once, or
-// has not reported as unsupported exactly the decision named refused, such as "Hold". The empty
-// name allows no such report.
+// has called Refuse wrongly. If refused names a verdict, such as "Hold", the proxy must have called
+// Refuse once, to say that it does not support that verdict. If refused is empty, the proxy must
+// not have called Refuse.
 func (g *gate) check(refused string) error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
