@@ -161,9 +161,9 @@ func (f function) perform(w *work) (handlerErr, err error) {
 	return c.err, nil
 }
 
-// settle runs the relay, if there is one, until the relay has done all that follows from the given
-// message. want lists the right states, or is nil if they are not known. The caller must not hold
-// run.mu.
+// settle runs the service's outbox relay, if there is one, until the relay has published all that
+// the given message has left in the outbox. want lists the final states that would let the scenario
+// pass, or is nil if they are not known. The caller must not hold run.mu.
 func (f function) settle(message int, want []state.Snapshot) error {
 	_, err := f.drain(relaying(message), want)
 	return err

@@ -167,8 +167,9 @@ func (prog *program) hang(p *Process, o op.Operation, length fault.Hang) (action
 	return append(actions, sleep(duration), update(func() { watch.Progress = time.Now() }))
 }
 
-// task returns a function that sends the message w.Message to process p and waits until p is idle.
-// It adds the delivery to the trace. The caller holds run.mu.
+// task returns a function that waits until process p is idle. If w is the handling of a message
+// that no process has got yet, the function first sends the message to p, and task adds that
+// delivery to the trace. The caller holds run.mu.
 func (prog *program) task(p *Process, w *work) func() error {
 	switch {
 	case w.IsRelay && p.IsStandby:

@@ -45,7 +45,7 @@ type link struct {
 	*op.Link
 	// backend is the kind of server behind the proxy, such as PostgreSQL or Kafka.
 	backend *op.Backend
-	// server is the run's server behind the proxy.
+	// server is the database, broker or stubbed HTTP API to which the link's proxy forwards.
 	server op.Server
 	// consumer tells which messages the process has not acknowledged. It is nil unless the server
 	// is a broker.

@@ -229,7 +229,8 @@ func (t *Test) Finish() error {
 	}
 	now, err := r.snapshot()
 	if err != nil || len(r.diff(t.FinalState(), now)) == 0 {
-		// Late work that leaves the final state as it was, such as a heartbeat, is harmless.
+		// The program has worked after it was judged idle. That is harmless if the final state is
+		// as it was, as after a heartbeat.
 		return err
 	}
 	return r.explainLateWork()

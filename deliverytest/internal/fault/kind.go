@@ -39,7 +39,7 @@ type Kind struct {
 	Prolongs *Kind
 
 	// MayStall is true if a program that makes no progress after the fault has shown a bug.
-	// After other faults, a timeout only means that the test cannot tell.
+	// After other faults, a timeout usually means that the test cannot tell; see [State.HasStalled].
 	MayStall bool
 	// IsNoticedLate is true if the program's broker client may notice the fault only when its
 	// pending request for messages times out. The program then gets twice as long before the test

@@ -40,7 +40,8 @@ type usage struct {
 	// role says whether the program makes the statement as it starts, for a message, or in the
 	// background.
 	role role
-	// count is the number of times that the program has made the statement.
+	// count is the number of times that the program has made the statement. It starts again from 1
+	// when the statement turns out to be a background query.
 	count int
 	// last is the time at which the program has most recently made the statement.
 	last time.Time

@@ -388,7 +388,8 @@ func (t *Tracker) Quiet() time.Duration {
 		return Reaction
 	case w.Faults.IsPending():
 		// A later message has a fault. The program might skip the statement or call at which that
-		// fault is planned if its messages came faster than in the fault-free run.
+		// fault is planned if its messages came faster than in the fault-free run. So the test
+		// waits for the same short silence after each message as that run did.
 		return Reaction
 	case w.IsUnacknowledged:
 		// The scenario is delivering messages just as the fault-free run did. A short silence is

@@ -339,8 +339,8 @@ func (p planner) faults() (scenarios []*Scenario) {
 
 // faultsAt returns a scenario for each of the given operations (statements and calls) for message i
 // and each kind of fault that can be injected into that operation, according to [fault.Kind.Fits].
-// isRelay says whether the operations are the relay's or the handler's. In an end-to-end test,
-// where outages are slow, only the first operation on each server gets an outage.
+// isRelay says whether the operations are the outbox relay's or the handler's. In an end-to-end
+// test, where outages are slow, only the first operation on each server gets an outage.
 func (p planner) faultsAt(i int, operations []op.Operation, isRelay bool) (scenarios []*Scenario) {
 	hasOutage := map[string]bool{}
 	hasOutageInTx := false

@@ -139,8 +139,8 @@ func (t *template) prepareRefills(db *sql.DB) (err error) {
 	})
 }
 
-// readLastValues returns the last value of each sequence, keyed by the sequence's object ID. The
-// value is NULL for a sequence that has never been used.
+// readLastValues returns the last value of each sequence that the user may use, keyed by the
+// sequence's object ID. The value is NULL for a sequence that has never been used.
 func readLastValues(db querier) (map[int64]sql.NullInt64, error) {
 	values := map[int64]sql.NullInt64{}
 	const query = "SELECT seqrelid, pg_sequence_last_value(seqrelid) FROM pg_sequence WHERE has_sequence_privilege(seqrelid, 'USAGE')"

@@ -8,9 +8,10 @@ import (
 // This file saves the work of comparing large JSON values field by field.
 //
 // A large array or object whose elements are small stays folded: its JSON is stored as one literal.
-// If two snapshots are equal with their folded literals, and nothing in those literals needs a
-// placeholder, then the snapshots are equal. In every other case the literals are unfolded, that
-// is, flattened into fields, so that whether a test passes never depends on the size of a value.
+// If two snapshots are equal with their folded literals, and those literals hold no generated value
+// such as a new ID or the current time, then the snapshots are equal. In every other case the
+// literals are unfolded, that is, flattened into fields, so that whether a test passes never
+// depends on the size of a value.
 
 // foldSize is the size in bytes from which a JSON object or array may be kept as one literal,
 // instead of being flattened into fields.

@@ -103,9 +103,10 @@ func collapse(snap Snapshot) Snapshot {
 	})
 }
 
-// uuidNames returns the placeholders that can stand for each random UUID in rows that the test has
-// supplied, with the preferred placeholder first. A UUID is named after its position in the test's
-// messages, as in <UUID 1>, or in the initial database, as in <shops.id of row 1>.
+// uuidNames returns the placeholders that can stand for each random UUID in the given rows, with
+// the preferred placeholder first. Only a UUID that the test itself has supplied gets one. The UUID
+// is named after its position in the test's messages, as in <UUID 1>, or in the initial database,
+// as in <shops.id of row 1>.
 func (rec Recorder) uuidNames(rows []splitEntry) map[string][]string {
 	names, spellings := map[string][]string{}, map[string][]string{}
 	for _, r := range rows {

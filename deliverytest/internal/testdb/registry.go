@@ -34,7 +34,8 @@ type Registry struct {
 	dropErrors []error
 }
 
-// NewRegistry returns a registry with a new random prefix, which calls drop to drop a database.
+// NewRegistry returns a registry for the databases that one test creates. Their names start with a
+// new random prefix. The registry calls drop to drop one of the databases.
 func NewRegistry(drop func(name string) error) (*Registry, error) {
 	random := make([]byte, 8)
 	if _, err := rand.Read(random); err != nil {
