@@ -134,11 +134,13 @@ func (m *fakeMachine) close() error { return nil }
 
 // A fakeChild is a running program. It exits when its main function returns.
 type fakeChild struct {
-	// alive ends when the program is killed or exits, and kill ends it.
+	// alive ends when the program is killed or exits.
 	alive context.Context
-	kill  context.CancelFunc
-	// running also ends when the program gets SIGTERM, and terminate ends it.
-	running   context.Context
+	// kill cancels the context alive.
+	kill context.CancelFunc
+	// running ends when the program gets SIGTERM, is killed or exits.
+	running context.Context
+	// terminate cancels the context running.
 	terminate context.CancelFunc
 	// print writes a line to the program's output.
 	print func(string)
@@ -187,8 +189,9 @@ type pipe struct {
 	net.Conn
 	// requests carries each request to the server.
 	requests chan func()
-	// open ends when either side closes the connection, and cancel ends it.
-	open   context.Context
+	// open ends when either side closes the connection.
+	open context.Context
+	// cancel cancels the context open.
 	cancel context.CancelFunc
 	// onClose is what the server does after the last request, such as a rollback.
 	onClose func()
