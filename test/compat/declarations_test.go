@@ -43,6 +43,10 @@ func loadDeclarations(t *testing.T, config packages.Config, patterns ...string) 
 	return lines
 }
 
+// renamedInternals maps the name that an internal type had in the last release to its present name.
+// A user's code cannot import such a type, and so cannot depend on its name.
+var renamedInternals = strings.NewReplacer("*step.Database", "*op.Database")
+
 // checkDeclared checks that got has each line of the file list.
 func checkDeclared(t *testing.T, list string, got []string) {
 	want, err := os.ReadFile(list)
@@ -50,7 +54,7 @@ func checkDeclared(t *testing.T, list string, got []string) {
 		t.Fatal(err)
 	}
 	for line := range strings.Lines(string(want)) {
-		if line = strings.TrimSuffix(line, "\n"); !slices.Contains(got, line) {
+		if line = renamedInternals.Replace(strings.TrimSuffix(line, "\n")); !slices.Contains(got, line) {
 			t.Errorf("%s: missing or changed: %s", list, line)
 		}
 	}
