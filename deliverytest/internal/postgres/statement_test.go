@@ -13,6 +13,7 @@ func TestDescribe(t *testing.T) {
 		kind      op.Kind
 	}{
 		{"begin isolation level serializable", "BEGIN", op.Begin},
+		{"BEGIN; UPDATE t SET n = 1; COMMIT", "BEGIN t", op.Query},
 		{"/* a */ END;", "END", op.Commit},
 		{"ROLLBACK PREPARED 'a;b'", "ROLLBACK", op.Rollback},
 		{"-- name: Credit :exec\nUPDATE wallets SET cents = 1", "UPDATE wallets", op.Write},

@@ -44,7 +44,8 @@ func Describe(sent, code sqlscan.Tokens) op.Operation {
 		Shape: numberList.ReplaceAllString(line, ""),
 	}
 	switch first := code.At(nextCode(code, -1)); {
-	case o.Name.Verb == "BEGIN", o.Name.Verb == "START":
+	case (o.Name.Verb == "BEGIN" || o.Name.Verb == "START") && o.Name.Target == "":
+		// A batch such as "BEGIN; UPDATE t ...; COMMIT" has a table, and does work of its own.
 		o.Kind = op.Begin
 	case first.Is("COMMIT", "END"):
 		o.Kind = op.Commit
