@@ -55,6 +55,8 @@ func TestChangesToRolesAreChecked(t *testing.T) {
 		"DO $$ BEGIN EXECUTE 'GRANT app TO a'; END $$":                  named,
 		"DO $$ BEGIN EXECUTE $q$ /* a */ DROP ROLE app $q$; END $$":     computed,
 		"DO $$ BEGIN EXECUTE 'ALTER ROLE ' || r || ' LOGIN'; END $$":    computed,
+		"DO $$ BEGIN SELECT run('ALTER ROLE app LOGIN') INTO x; END $$": named,
+		"DO $$ BEGIN x := run('DROP ROLE app'); END $$":                 computed,
 		"DO 'BEGIN EXECUTE format(''ALTER ROLE %I LOGIN'', r); END'":    computed,
 	} {
 		if block := codeOf(confineOne(sql)).At(1).Value(); !strings.Contains(block, want) {

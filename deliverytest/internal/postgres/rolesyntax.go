@@ -60,8 +60,8 @@ func membership(code sqlscan.Tokens) (roles, members sqlscan.Tokens) {
 	return roles, members
 }
 
-// mayRunStrings reports whether the strings in the code of a block may be run as SQL. In a block
-// that neither executes nor calls anything, they are only data.
+// mayRunStrings reports whether the code of a block has a statement that can run a string as SQL.
+// Only then are the statements about roles in the block's strings rewritten.
 func mayRunStrings(code sqlscan.Tokens) bool { return code.Has("EXECUTE", "PERFORM", "CALL", "DO") }
 
 // stringEdge is the text of the Sign token that [withCodeOfStrings] puts at both ends of a string's
@@ -69,9 +69,10 @@ func mayRunStrings(code sqlscan.Tokens) bool { return code.Has("EXECUTE", "PERFO
 const stringEdge = "'"
 
 // withCodeOfStrings returns code with each string that may be run as SQL replaced by the code in
-// that string, between two [stringEdge] tokens.
+// that string, between two [stringEdge] tokens. A block can also have a string run by passing it to
+// a function, as in x := run_sql('DROP ROLE app').
 func withCodeOfStrings(code sqlscan.Tokens) sqlscan.Tokens {
-	if !mayRunStrings(code) {
+	if mayCallFunction := code.Has("("); !mayCallFunction && !mayRunStrings(code) {
 		return code
 	}
 	edge := sqlscan.Token{Kind: sqlscan.Sign, Text: stringEdge}
