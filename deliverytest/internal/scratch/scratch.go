@@ -62,8 +62,9 @@ func (d *Dir) Remove() error {
 	return os.RemoveAll(d.Path)
 }
 
-// ownName matches the name of a directory that [New] has created.
-var ownName = regexp.MustCompile(`^deliverytest-[a-z]+-\d+$`)
+// ownName matches the name of a directory that [New] has created. It lists each kind of directory,
+// so that [Sweep] leaves a user's own directory such as deliverytest-logs-1 alone.
+var ownName = regexp.MustCompile(`^deliverytest-(?:mysql|nats|postgres|program|redis)-\d+$`)
 
 // Sweep removes the unlocked directories in parent that killed tests have left. It ignores errors,
 // since a later call tries again.

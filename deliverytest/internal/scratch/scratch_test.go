@@ -35,6 +35,7 @@ func TestSweep(t *testing.T) {
 		made(true):                            false,
 		unlocked("deliverytest-program-1", 0): true,
 		unlocked("deliverytest-program-2", 2*time.Hour):     false,
+		unlocked("deliverytest-logs-1", 2*time.Hour):        true,
 		unlocked("deliverytest-program-notes", 2*time.Hour): true,
 	}
 	Sweep(parent)
