@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"strings"
 	"sync"
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/engine"
@@ -83,7 +84,7 @@ func (p *Process) Publish(topic string, body any) error {
 func (p *Process) Step(name string, call func() error) error {
 	p.sources.AddCall(name)
 	o := op.Operation{Kind: op.Wrapped, Name: op.NameOf(name), Text: name}
-	o.Server = o.Name.Verb
+	o.Server, _, _ = strings.Cut(name, " ")
 	return p.process.Wrap(o, call)
 }
 

@@ -7,8 +7,8 @@ import (
 
 // A Name says what a request of the service does, such as "UPDATE orders", without the values that
 // differ between messages or runs. Its text is a part of the names of subtests and of the arguments
-// of Accept. Users store that text, so [Name.String] and [ID.String] must never change, and no code
-// parses their results.
+// of Accept. Users store that text, so [Name.String] and [ID.String] must never change, and only
+// tests parse their results.
 type Name struct {
 	// Verb is the SQL verb, the Redis command or the HTTP method, or a word such as "publish".
 	Verb string
@@ -37,6 +37,9 @@ var Acknowledgement = Name{Verb: "acknowledgement"}
 // The first word of the text is the verb, and the rest is the target.
 func NameOf(text string) Name {
 	verb, target, _ := strings.Cut(text, " ")
+	if verb == Acknowledgement.Verb { // String would insert "of" before a target
+		return Name{Verb: text}
+	}
 	return Name{Verb: verb, Target: target}
 }
 

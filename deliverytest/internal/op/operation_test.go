@@ -54,6 +54,7 @@ func TestStoredNameAndTable(t *testing.T) {
 		{Operation{Kind: Ack, Name: Acknowledgement}, "acknowledgement", ""},
 		{Operation{Kind: Ack, Name: Name{Verb: Acknowledgement.Verb, Target: "a"}}, "acknowledgement of a", ""},
 		{Operation{Kind: HTTPResponse, Name: Name{Verb: "POST", Target: "a.example/b", IsResponse: true}}, "answer to POST a.example/b", ""},
+		{Operation{Kind: Wrapped, Name: NameOf("acknowledgement mail")}, "acknowledgement mail", ""},
 		{Operation{Kind: Wrapped, Name: NameOf("redis SET a b")}, "redis SET a b", ""},
 	} {
 		if name, table := test.operation.ID().String(), test.operation.Table(); name != test.name || table != test.table {

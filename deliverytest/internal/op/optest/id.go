@@ -18,7 +18,10 @@ func ID(text string) op.ID {
 		return op.ID{}
 	}
 	m := storedID.FindStringSubmatch(text)
-	id := op.NameOf(strings.Replace(m[4], "acknowledgement of ", "acknowledgement ", 1)).First()
+	id := op.NameOf(m[4]).First()
+	if topic, ok := strings.CutPrefix(m[4], "acknowledgement of "); ok {
+		id.Name = op.Name{Verb: op.Acknowledgement.Verb, Target: topic}
+	}
 	if m[1] != "" {
 		id.Phase = op.Relaying
 	}
