@@ -102,7 +102,7 @@ var faultRows = sync.OnceValue(func() map[string]bool {
 	return rows
 })
 
-// A kind that is declared but not listed would miss its scenarios and its class.
+// A kind with Fits that is declared but not listed would get no scenarios.
 func TestEveryFaultIsInTable(t *testing.T) {
 	if declared := len(faultRows()) - 1; declared != len(fault.Table) { // table.go also declares Table
 		t.Errorf("table.go declares %d kinds of fault, but Table has %d rows", declared, len(fault.Table))

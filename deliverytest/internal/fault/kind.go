@@ -45,8 +45,8 @@ type Kind struct {
 	// pending request for messages times out. The program then gets twice as long before the test
 	// times out.
 	IsNoticedLate bool
-	// SlowsStart is true if the statements that the program under test makes as it starts, such as
-	// migrations, are held back, so that an HTTP request arrives before they are done.
+	// SlowsStart is true if the statements that the program under test makes as it starts, apart
+	// from migrations, are held back, so that an HTTP request arrives before they are done.
 	SlowsStart bool
 	// AddsMessage is true if the service gets a message that the fault-free run lacks.
 	// The rows and publishes that such a message adds are tolerated.

@@ -29,7 +29,8 @@ const (
 	Number
 	// Placeholder is a parameter of a prepared statement: $1 in PostgreSQL, or ? in MySQL.
 	Placeholder
-	// Sign is one character of punctuation or of an operator.
+	// Sign is one character of punctuation or of an operator. [Tokens.WithBodies] also makes a
+	// Sign of each dollar quote around a body, such as $body$.
 	Sign
 )
 

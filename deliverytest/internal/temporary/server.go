@@ -132,7 +132,7 @@ const (
 
 // output returns what the latest program of the server has printed so far.
 func (s *Server) output() string {
-	text, _ := os.ReadFile(s.Path(logName)) // the output only improves an error message
+	text, _ := os.ReadFile(s.Path(logName)) // a log that cannot be read counts as no output
 	return string(text)
 }
 

@@ -86,9 +86,9 @@ var MigrationHistory = define(list{
 // The following word lists match the names of message fields, message headers and topics.
 
 // MessageID matches the name of a field that holds a message's own ID, such as "event_id". A
-// consumer can deduplicate by such a field. So the library tolerates a duplicate with such a field,
-// whatever the field's value, if an outbox relay, or a publisher that got no confirmation, has to
-// send the message again.
+// consumer can deduplicate by such a field. So the library tolerates a duplicate with such a field if
+// an outbox relay, or a publisher that got no confirmation, has to send the message again. The
+// field's value must not be blank, or be shared with a different message.
 //
 // A wrong match can hide a duplicate that no consumer could detect. After a miss, a harmless
 // duplicate can fail the test until the user accepts it.
