@@ -6,7 +6,7 @@ import (
 	"errors"
 	"io"
 
-	"github.com/deliverylint/deliverylint/deliverytest/internal/testdb"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
 // This file reads and writes the packets of MySQL's client/server protocol.
@@ -97,7 +97,7 @@ func readPacket(from io.Reader) (p packet, err error) {
 		}
 		size := int(binary.LittleEndian.Uint32(head[:]) & maxPiece)
 		p.next = head[3] + 1
-		p.payload, err = testdb.AppendRead(p.payload, from, size)
+		p.payload, err = op.AppendRead(p.payload, from, size)
 		if err != nil || size < maxPiece {
 			return p, err
 		}

@@ -463,7 +463,7 @@ func readMessage(from *bufio.Reader) ([]byte, error) {
 	if size < 4 || size > 1<<30 {
 		return nil, errors.New("invalid size of a message")
 	}
-	return testdb.AppendRead(nil, from, 1+int(size))
+	return op.AppendRead(nil, from, 1+int(size))
 }
 
 // message encodes a message of PostgreSQL's protocol that has the given type byte and body.
