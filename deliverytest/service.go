@@ -97,8 +97,8 @@ type Service[M any] struct {
 	Timeout time.Duration
 
 	// Attempts is the number of times that an operation, such as a statement or a publish, fails in
-	// a simulated outage, before its server works again. The default is 12 in an in-process test.
-	// It is 6 in an end-to-end test, which must wait for the program's backoff after each attempt.
+	// a simulated outage, before its server works again. The default is 12, which outlasts the
+	// usual limit of ten attempts. The test waits out each backoff that the service keeps in memory.
 	Attempts int
 
 	// accepted holds the known failures that calls of Accept have told the test to tolerate.
@@ -128,8 +128,9 @@ type Service[M any] struct {
 //     malformed, or the program gets SIGTERM;
 //   - the broker restarts, or the consumer group rebalances.
 //
-// If a loop repeats an operation, the test injects faults only into the first two repetitions and
-// the last. In an end-to-end test, the handler and the relay each get one outage of each server.
+// If a loop repeats an operation, the test injects faults only into the first eight repetitions and
+// the last. In an end-to-end test, the handler and the relay each get one outage of each server for
+// each message.
 //
 // Each message must change the final state. If the service publishes a duplicate for one message,
 // the test fails unless "copies of TOPIC" is passed to [Service.Accept].

@@ -288,8 +288,8 @@ func (x *connection) acknowledge(pkt packet) error {
 		// If the consumer asks for a delayed redelivery, the proxy asks the server for this short
 		// delay instead, so that the test need not wait.
 		const delay = 200 * time.Millisecond
-		requeue := op.Requeue{Limit: x.limitOf(pkt.args[0]), IsDelayed: rest != ""}
-		if requeue.IsDelayed {
+		requeue := op.Requeue{Limit: x.limitOf(pkt.args[0])}
+		if asksForDelay := rest != ""; asksForDelay {
 			var asked natsd.ConsumerNakOptions
 			json.Unmarshal([]byte(rest), &asked) // A delay that is not in JSON counts as zero.
 			x.skip(asked.Delay)

@@ -328,7 +328,7 @@ func (x *connection) acknowledge(r request, f frame) error {
 	} else if r.method != basicAck {
 		// The client has rejected the message without requeueing it. Tell the test engine that the
 		// message may still be delivered again later, through a retry queue.
-		x.gate.Requeued(op.Requeue{IsDelayed: true})
+		x.gate.Requeued(op.Requeue{})
 	}
 	return x.request(f)
 }

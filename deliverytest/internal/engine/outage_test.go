@@ -45,6 +45,11 @@ func TestOutages(t *testing.T) {
 		return err
 	}
 	limited := brokerConfig{deliveryLimit: 20}
+	doubling := consumer(settleAfter(0, func(a *app, e event) error {
+		for pause := time.Second; credit(a, e) != nil && a.sleep(pause); pause *= 2 {
+		}
+		return nil
+	}))
 	runCases(t, []testCase{
 		{name: "an ignored error", service: service{handle: ignoresErrors}, only: "failure", fails: []string{"failure: accounts.cents too low, missing inbox"}},
 		{name: "ignored errors are accepted", service: service{handle: ignoresErrors}, only: "failure|outage", accept: []string{"ignored errors"}},
@@ -74,6 +79,26 @@ func TestOutages(t *testing.T) {
 		},
 		{name: "12 attempts end in the outage", service: service{handle: retrying(12, drop)}, only: "outage at BEGIN", fails: []string{lost}},
 		{name: "13 attempts outlast the outage", service: service{handle: retrying(13, drop)}, only: "outage at BEGIN"},
+		{
+			name: "a program gives up after ten attempts", only: "outage",
+			service: consumer(settleAfter(time.Second, retrying(10, drop))), fails: []string{lost},
+		},
+		{name: "a program outlasts the outage", service: consumer(settleAfter(time.Second, retrying(13, drop))), only: "outage"},
+		{
+			name: "a backoff that keeps doubling", service: doubling, only: "outage",
+			fails: []string{"no Accept"}, says: "add to the Service: Attempts: 8",
+		},
+		{name: "that backoff with fewer attempts", service: doubling, only: "outage", configure: func(s *Spec) { s.Attempts = 8 }},
+		{
+			name: "only the second message ignores an error", messages: 2, only: "message ./failure at UPDATE",
+			service: consumer(settleAfter(time.Second, func(a *app, e event) error {
+				if err := credit(a, e); e.Version == 1 {
+					return err
+				}
+				return nil
+			})),
+			fails: []string{"failure: accounts.cents too low, missing inbox"},
+		},
 		{name: "a shorter outage", service: service{handle: retrying(3, drop)}, only: "outage at BEGIN", configure: func(s *Spec) { s.Attempts = 2 }},
 		{name: "an outage without a retry repeats the failure", service: service{handle: credit}, only: "at BEGIN", says: "skipped message 1/outage at BEGIN"},
 		{name: "a dead letter comes again", service: service{handle: retrying(2, publishDeadLetter)}, configure: withDeadLetters},

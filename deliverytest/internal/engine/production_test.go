@@ -198,12 +198,12 @@ func TestProductionFaults(t *testing.T) {
 			fails: []string{"backlog: " + lost},
 		},
 		{
-			name: "a start clears the inbox", messages: 2, only: "restart",
+			name: "a start clears the inbox", messages: 2, only: "message 2/crash at INSERT",
 			service: service{broker: new(brokerConfig), main: func(a *app) {
 				a.db.delete("inbox", everyRow)
 				a.consume(correct)
 			}},
-			fails: []string{"restart: missing inbox"},
+			fails: []string{"crash: missing inbox"},
 		},
 		{name: "a relay stops at a failed row", service: service{handle: storeEvent, relay: relayWith(skipLocked)}, method: plan.Requests, messages: 2, only: "backlog"},
 		{

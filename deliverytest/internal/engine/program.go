@@ -35,9 +35,7 @@ type program struct {
 // becomeProgram makes r a run of an end-to-end test, with the given knowledge of the program's
 // background queries and timing. The caller holds run.mu, unless no other goroutine uses r yet.
 func (r *run) becomeProgram(profile *idle.Profile) {
-	// An outage ends after 6 failed attempts, fewer than in an in-process test, since the test must
-	// wait out the program's real backoff between the attempts.
-	r.setSystem(&program{run: r}, 20*time.Second, 6)
+	r.setSystem(&program{run: r}, 20*time.Second)
 	r.watch.Profile = profile
 	r.relay.IsConcurrent = true
 	r.relay.ReadsOutbox = profile.ReadsOutbox()
@@ -104,15 +102,22 @@ func (prog *program) holdBackground(p *Process, o op.Operation) (actions []actio
 }
 
 // workFor returns the record of what process p has done for its latest message, since the engine
-// cannot see for which message a program makes a request. If p has made thousands of requests for
-// that message, p is stuck in a loop, so workFor ends the run and returns nil. The caller holds
-// run.mu.
+// cannot see for which message a program makes a request. workFor ends the run and returns nil if p
+// has made thousands of requests for that message, or backs off for too long to wait out an outage.
+// The caller holds run.mu.
 func (prog *program) workFor(p *Process, o op.Operation) *work {
 	// The limit ends a retry loop that has no pause.
 	const maxOperations = 5000
 	if p.work != nil && len(p.work.Operations) >= maxOperations {
 		prog.giveUpLocked(judge.TimedOut,
 			fmt.Sprintf("the program keeps repeating its operations, and has made %d of them", maxOperations))
+		return nil
+	}
+	if backoff := prog.faults.Backoff(); prog.faults.IsDown() && backoff > 3*prog.watch.Timeout {
+		// A backoff that keeps doubling would make the remaining attempts take hours.
+		prog.giveUpLocked(judge.TimedOut, fmt.Sprintf("an outage lasts for %d attempts, and after %d of them "+
+			"the program already pauses for %v. Shorten its backoff, or add to the Service: Attempts: %[2]d",
+			prog.faults.Attempts, prog.faults.Failures(), backoff.Round(time.Second)))
 		return nil
 	}
 	if prog.onlyRelays && o.Kind == op.Publish && p.work != nil && p.work.HasPolled() {

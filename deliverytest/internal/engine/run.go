@@ -206,7 +206,8 @@ func (t *Test) newRun(from *template) (*run, error) {
 	r.changed.L = &r.mu
 	r.watch = idle.Watch{Profile: new(idle.Profile), Faults: &r.faults}
 	r.clock = state.Clock{Epoch: t.pool.epoch, Began: time.Now()}
-	r.setSystem(function{r}, 30*time.Second, 12)
+	r.setSystem(function{r}, 30*time.Second)
+	r.faults.Attempts = cmp.Or(r.Attempts, defaultAttempts)
 	if from == nil {
 		return r, nil
 	}
@@ -229,12 +230,14 @@ func (t *Test) newRun(from *template) (*run, error) {
 	return r, nil
 }
 
-// setSystem sets the system under test. timeout and attempts are that system's defaults for
-// [Spec.Timeout] and [Spec.Attempts].
-func (r *run) setSystem(s system, timeout time.Duration, attempts int) {
+// defaultAttempts is how often an operation fails in an outage, unless [Spec.Attempts] is set. It
+// exceeds ten, which is the usual limit of a bounded retry.
+const defaultAttempts = 12
+
+// setSystem sets the system under test. timeout is that system's default for [Spec.Timeout].
+func (r *run) setSystem(s system, timeout time.Duration) {
 	r.system = s
 	r.watch.Timeout = cmp.Or(r.Timeout, timeout)
-	r.faults.Attempts = cmp.Or(r.Attempts, attempts)
 }
 
 // locked calls f with r.mu held.

@@ -41,7 +41,7 @@ type Spec struct {
 	// no progress. If it is 0, the limit is 30 seconds for a call and 20 seconds for a program.
 	Timeout time.Duration
 	// Attempts is how often an operation must fail before an outage ends. If it is 0, the number is
-	// 12 in an in-process test and 6 in an end-to-end test.
+	// 12.
 	Attempts int
 	// Database is the test's SQL server. A program that dials the server's default port, such as
 	// 5432, gets a proxy for it, even if the Start function has not asked for its address.

@@ -29,7 +29,6 @@ const (
 )
 
 // deliveries records how often and how quickly a consumer requeues its message during an outage.
-// The record begins with the first requeue for which the consumer asks for no delay.
 type deliveries struct {
 	// requeues holds the time of each requeue. The test shortens the redelivery delays that a
 	// consumer asks for, so each time is adjusted to what it would have been with the full delays.
@@ -49,12 +48,8 @@ type deliveries struct {
 }
 
 // add records that the consumer has requeued its message at the time now. attempts is how often the
-// outage has made the same statement or call fail so far. Requeues that ask for a delay are ignored
-// until the first requeue that asks for none.
+// outage has made the same statement or call fail so far.
 func (d *deliveries) add(r op.Requeue, attempts int, now time.Time) {
-	if r.IsDelayed && d.requeues == nil {
-		return
-	}
 	d.limit = r.Limit
 	d.maxPerDelivery = max(d.maxPerDelivery, attempts-d.attempts)
 	d.attempts = attempts

@@ -43,7 +43,7 @@ func TestNames(t *testing.T) {
 		all        = "crash, no confirmation, failure, outage, deadlock, late answer, rate limit, lost answer, " +
 			"broker restart, no queue, " +
 			"duplicate, late duplicate, order, late, overtaking, duplicate race, race, two relays, expired lock, " +
-			"backlog, unreadable message, shutdown, restart, first start, cut connection, rebalance"
+			"backlog, unreadable message, shutdown, first start, cut connection, rebalance"
 	)
 	for want, selects := range map[string]func(*Kind) bool{
 		anyFault:   func(k *Kind) bool { return k.IsNamed("fault") },

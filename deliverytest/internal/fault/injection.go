@@ -179,8 +179,7 @@ func (f *Injection) endIfDue(attempts int) {
 		// The broker will not drop the message, or has already dropped it.
 		f.Phase = Over
 	case failures-d.attempts >= max(d.maxPerDelivery+1, attempts-1):
-		// The consumer no longer requeues the message: it now retries within one delivery, or has
-		// the broker delay the redelivery.
+		// The consumer no longer requeues the message: it now retries within one delivery.
 		f.Phase = Over
 	case d.totalPause() >= briefOutage:
 		// The consumer has paused for long enough to survive a brief outage.

@@ -8,7 +8,7 @@ var Table = []*Kind{
 	Crash, NoConfirmation, Failure, Outage, Deadlock, AmbiguousFailure, RateLimit, LostResponse, BrokerRestart, NoQueue,
 	Duplicate, LateDuplicate, Order, Late, Overtaking,
 	DuplicateRace, Race, TwoRelays, ExpiredLock,
-	Backlog, MalformedMessage, Shutdown, Restart, FirstStart, CutConnection, Rebalance,
+	Backlog, MalformedMessage, Shutdown, FirstStart, CutConnection, Rebalance,
 	Pause, Hold, Delay,
 }
 
@@ -114,11 +114,6 @@ var (
 	Shutdown = &Kind{Name: "shutdown", Effect: Effect{
 		Hang: ForOnePeriod, Then: Terminate, Remark: "HANGS for a while, and the process gets SIGTERM",
 	}}
-	// Restart crashes a program, and starts it again on the data that an earlier message has left.
-	// A program may change data on purpose as it starts. This kind has its own name, so that a test
-	// which tolerates such a change with Service.Accept does not also hide the wrong results of
-	// other crashes.
-	Restart = &Kind{Name: "restart", Repeats: []*Kind{Crash}}
 	// FirstStart sends a request to the program under test while the program is still setting up a
 	// new database.
 	FirstStart = &Kind{Name: "first start", Effect: Effect{Remark: "is SLOW, and the port is open"}, SlowsStart: true}

@@ -112,9 +112,6 @@ type Requeue struct {
 	// there is no limit.
 	Limit int
 
-	// IsDelayed is true if the consumer has asked for a delay before the next delivery.
-	IsDelayed bool
-
 	// Skipped is the time by which the proxy has shortened the redelivery delay that the consumer
 	// asked for, to keep the test fast.
 	Skipped time.Duration

@@ -7,6 +7,7 @@
 package plan
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -136,69 +137,24 @@ func (run *FaultFreeRun) Divide(all *op.Work, isRelay func(shape string) bool) {
 }
 
 // faultTargets selects, from the given statements and calls, the operations at which faults are
-// injected. If a loop repeats an operation with the same text, only the first two repetitions and
-// the last repetition are returned.
+// injected. That is all of them, unless a loop repeats one statement or call, with any values, more
+// than eight times. The first eight repetitions and the last repetition are then returned.
 func faultTargets(operations []op.Operation) (chosen []op.Operation) {
+	const repetitions = 8
+	shapeOf := func(o op.Operation) string { return cmp.Or(o.Shape, o.Text) }
 	total := map[string]int{}
 	seen := map[string]int{}
 	for _, o := range operations {
-		total[o.Text]++
+		total[shapeOf(o)]++
 	}
 	for _, o := range operations {
-		seen[o.Text]++
-		if seen[o.Text] <= 2 || seen[o.Text] == total[o.Text] {
+		shape := shapeOf(o)
+		seen[shape]++
+		if seen[shape] <= repetitions || seen[shape] == total[shape] {
 			chosen = append(chosen, o)
 		}
 	}
 	return chosen
-}
-
-// firstEquivalentOf returns the index of the first message that a program handles in the same way
-// as message i: the message arrives on the same topic, and leads to the same statements in the same
-// transactions. The result is i if no earlier message qualifies, and always in an in-process test.
-//
-// End-to-end runs are slow, so only the first of several equivalent messages gets all faults.
-func (run *FaultFreeRun) firstEquivalentOf(i int) int {
-	route := func(w Work) string {
-		if w.Delivery == nil {
-			return ""
-		}
-		return w.Delivery.Topic
-	}
-	if !run.IsProgram {
-		return i
-	}
-	return slices.IndexFunc(run.Works, func(w Work) bool {
-		return route(w) == route(run.Works[i]) && slices.EqualFunc(w.Handler, run.Works[i].Handler, isSameOperation)
-	})
-}
-
-// isSameOperation reports whether two statements or calls, made for different messages, do the
-// same: they have the same ID, and the same text apart from their values, and both or neither
-// autocommit.
-func isSameOperation(a, b op.Operation) bool {
-	return a.ID() == b.ID() && a.Shape == b.Shape && a.Autocommits == b.Autocommits
-}
-
-// handlerOf returns the statements and calls that the handler has made for message i. It returns
-// nil if an earlier message is handled in the same way, since the faults are then injected for the
-// earlier message only.
-func (run *FaultFreeRun) handlerOf(i int) []op.Operation {
-	if run.firstEquivalentOf(i) < i {
-		return nil
-	}
-	return run.Works[i].Handler
-}
-
-// relayOf returns the outbox relay's operations (statements and publishes) for message i at which
-// faults are injected. In an end-to-end test, it leaves out each operation that the relay has also
-// made for an earlier message.
-func (run *FaultFreeRun) relayOf(i int) []op.Operation {
-	return slices.DeleteFunc(faultTargets(run.Works[i].Relay), func(o op.Operation) bool {
-		return run.IsProgram && slices.ContainsFunc(run.Works[:i], func(earlier Work) bool {
-			return slices.ContainsFunc(earlier.Relay, func(e op.Operation) bool { return isSameOperation(e, o) })
-		})
-	})
 }
 
 // staysInOrder reports whether the broker guarantees that one consumer gets the messages i and j

@@ -130,8 +130,10 @@ func TestScenarios(t *testing.T) {
 			request 1/two relays at relay publish unconfirmed`},
 		{name: "a loop", method: Late, run: inProcessRun(2, []string{"SELECT a", "SELECT a", "SELECT a", "SELECT a"}), want: `
 			1 after 2/late
-			messages 1 and 2/race at SELECT a (2); messages 1 and 2/race at SELECT a (4)
-			messages 2 and 1/race at SELECT a (2); messages 2 and 1/race at SELECT a (4)`},
+			messages 1 and 2/race at SELECT a (2); messages 1 and 2/race at SELECT a (3)
+			messages 1 and 2/race at SELECT a (4)
+			messages 2 and 1/race at SELECT a (2); messages 2 and 1/race at SELECT a (3)
+			messages 2 and 1/race at SELECT a (4)`},
 		{name: "a lock without an owner", method: AnyOrder, run: inProcessRun(2, []string{"SELECT a", "SETNX k", "SELECT b", "DEL k", "SETNX l", "SELECT c"}), want: `
 			messages 2 1/order
 			messages 1 and 2/race at SETNX k; messages 1 and 2/race at SELECT b; messages 1 and 2/race at DEL k; messages 1 and 2/race at SETNX l; messages 1 and 2/race at SELECT c
@@ -139,35 +141,48 @@ func TestScenarios(t *testing.T) {
 			messages 1 and 2/expired lock at SELECT b; messages 2 and 1/expired lock at SELECT b`},
 		{name: "orders", method: AnyOrder, run: inProcessRun(3, nil), want: `
 			messages 2 1/order; messages 1 3 2/order; messages 3 1 2/order; messages 2 3 1/order; messages 3 2 1/order`},
-		{name: "a program has each fault once, and one key stays in order", method: Messages, run: endToEndRun(2, &op.Delivery{Log: "t", Key: "k", Body: "{}"}, "SELECT a", "UPDATE a", ack), want: `
-			1/duplicate; 1/late duplicate; 1/duplicate race at UPDATE a; 1/duplicate race within UPDATE a; 2/duplicate
+		{name: "each message of a program gets its faults, and one key stays in order", method: Messages, run: endToEndRun(2, &op.Delivery{Log: "t", Key: "k", Body: "{}"}, "SELECT a", "UPDATE a", ack), want: `
+			1/duplicate; 1/late duplicate; 1/duplicate race at UPDATE a; 1/duplicate race within UPDATE a
+			2/duplicate; 2/duplicate race at UPDATE a; 2/duplicate race within UPDATE a
 			1/crash at SELECT a; 1/failure at SELECT a; 1/outage at SELECT a; 1/crash at UPDATE a; 1/failure at UPDATE a
-			1/crash at acknowledgement; 1/overtaking at SELECT a; 1/late answer at UPDATE a; 2/restart at SELECT a
-			backlog/backlog at SELECT a; backlog/failure at SELECT a; backlog/shutdown at SELECT a; backlog/unreadable message; 2/rebalance`,
-			note: "message 2 is handled just as message 1 is, which gets the faults for both"},
+			1/crash at acknowledgement; 1/overtaking at SELECT a
+			2/crash at SELECT a; 2/failure at SELECT a; 2/outage at SELECT a; 2/crash at UPDATE a; 2/failure at UPDATE a
+			2/crash at acknowledgement
+			1/late answer at UPDATE a
+			2/late answer at UPDATE a
+			backlog/backlog at SELECT a; backlog/failure at SELECT a; backlog/shutdown at SELECT a
+			backlog/unreadable message
+			2/rebalance`},
 		{name: "the relay of a program", method: Requests, run: endToEndRun(2, nil, ack, "poll SELECT statistics", "poll SELECT outbox", "publish t", "acknowledgement of t"), want: `
-			request 1/failure at poll SELECT outbox
-			request 1/crash at publish t; request 1/failure at publish t; request 1/outage at publish t
-			request 1/crash at acknowledgement of t; request 1/overtaking at publish t; request 1/two relays at publish t; request 1/late answer at publish t
-			relay's backlog/failure at publish t; relay's backlog/failure at publish t (2); relay's backlog/shutdown at publish t`,
-			note: "request 2 is handled just as request 1 is, which gets the faults for both"},
+			request 1/failure at poll SELECT outbox; request 1/crash at publish t; request 1/failure at publish t
+			request 1/outage at publish t; request 1/crash at acknowledgement of t; request 1/overtaking at publish t
+			request 2/failure at poll SELECT outbox; request 2/crash at publish t; request 2/failure at publish t
+			request 2/outage at publish t; request 2/crash at acknowledgement of t
+			request 1/two relays at publish t; request 1/late answer at publish t
+			request 2/late answer at publish t
+			relay's backlog/failure at publish t; relay's backlog/failure at publish t (2)
+			relay's backlog/shutdown at publish t`},
 		{name: "an early acknowledgement", method: Messages, run: endToEndRun(1, &op.Delivery{}, ack, "UPDATE a"), want: `
 			1/crash at UPDATE a; 1/failure at UPDATE a; 1/outage at UPDATE a; 1/crash at acknowledgement; 1/duplicate; 1/late answer at UPDATE a`,
 			note: `the program acknowledges before its work or not at all, so that nothing shows when a replica is done. These races are left out: "duplicate race"`},
 		{name: "no acknowledgement", method: Messages, run: endToEndRun(2, &op.Delivery{}, "SELECT a"), want: `
-			1/crash at SELECT a; 1/failure at SELECT a; 1/outage at SELECT a; 1/duplicate; 1/late duplicate; 2/duplicate; 2/restart at SELECT a`,
-			note: "message 2 is handled just as message 1 is, which gets the faults for both; " +
-				"no backlog, shutdown or cut connection is tried, since those need an acknowledgement after the work"},
+			1/crash at SELECT a; 1/failure at SELECT a; 1/outage at SELECT a
+			2/crash at SELECT a; 2/failure at SELECT a; 2/outage at SELECT a
+			1/duplicate; 1/late duplicate
+			2/duplicate`,
+			note: "no backlog, shutdown or cut connection is tried, since those need an acknowledgement after the work"},
 		{name: "a fallback relay", method: Requests, run: fallback, want: `
 			request 1/crash at publish t; request 1/failure at publish t; request 1/outage at publish t
 			request 1 after a failure/crash at relay publish t; request 1 after a failure/failure at relay publish t; request 1/late answer at publish t`},
 		{name: "no signals", method: Messages, run: noSignals, want: `
-			1/duplicate; 1/late duplicate; 2/duplicate; 1/crash at SELECT a; 1/failure at SELECT a; 1/outage at SELECT a; 1/crash at acknowledgement
-			1/overtaking at SELECT a; 2/restart at SELECT a; backlog/backlog at SELECT a; backlog/failure at SELECT a; 2/cut connection`,
-			note: "message 2 is handled just as message 1 is, which gets the faults for both; this system has no SIGTERM, so that no shutdown is tried"},
-		{name: "the cache of an equivalent request", method: Requests, run: endToEndRun(3, nil, "SET k", ack), want: `
-			request 1/crash at SET k; request 1/failure at SET k; request 1/outage at SET k; request 2/failure at SET k; request 1/late answer at SET k; request 2/restart at SET k`,
-			note: "request 2 is handled just as request 1 is, which gets the faults for both; request 3 is handled just as request 1 is, which gets the faults for both"},
+			1/duplicate; 1/late duplicate
+			2/duplicate
+			1/crash at SELECT a; 1/failure at SELECT a; 1/outage at SELECT a; 1/crash at acknowledgement
+			1/overtaking at SELECT a
+			2/crash at SELECT a; 2/failure at SELECT a; 2/outage at SELECT a; 2/crash at acknowledgement
+			backlog/backlog at SELECT a; backlog/failure at SELECT a
+			2/cut connection`,
+			note: "this system has no SIGTERM, so that no shutdown is tried"},
 		{name: "a fixed port", method: Messages, run: fixedPort, want: `
 			1/duplicate; 1/crash at UPDATE a; 1/failure at UPDATE a; 1/outage at UPDATE a; 1/crash at acknowledgement; 1/late answer at UPDATE a`,
 			note: `the program has the fixed port 8080, so that one process runs at a time. To avoid that, take its address from Process.Addr before Run. These races are left out: "duplicate race"`},
@@ -191,18 +206,20 @@ func TestScenarios(t *testing.T) {
 	}
 }
 
-func TestSecondHandler(t *testing.T) {
-	for name, change := range map[string]func(*Work){
-		"another topic":     func(w *Work) { w.Delivery = &op.Delivery{Topic: "debits"} },
-		"another statement": func(w *Work) { w.Handler[0].Shape += " WHERE b" },
-		"no transaction":    func(w *Work) { w.Handler[0].Autocommits = true },
-	} {
-		run := endToEndRun(2, &op.Delivery{Topic: "credits"}, "SELECT a", ack)
-		change(&run.Works[1])
-		scenarios, notes := Scenarios(Messages, run)
-		isSecondCrash := func(s *Scenario) bool { return s.Name() == "message 2/crash at SELECT a" && s.KeepsOrder() }
-		if notes != nil || !slices.ContainsFunc(scenarios, isSecondCrash) {
-			t.Errorf("with %s, the second message gets no crash; the notes are %q", name, notes)
+// Each call in a short sequence gets faults. A long loop is known by its statement, whatever the
+// values are.
+func TestLoops(t *testing.T) {
+	for rounds, want := range map[int]string{4: "[1 2 3 4]", 9: "[1 2 3 4 5 6 7 8 9]", 100: "[1 2 3 4 5 6 7 8 100]"} {
+		w := op.NewWork(0, false)
+		for i := range rounds {
+			w.Add(op.Operation{Name: optest.Name("SET k:*"), Text: fmt.Sprint("SET k:", i), Shape: "SET k:*"})
+		}
+		var got []int
+		for _, o := range faultTargets(w.Operations) {
+			got = append(got, o.Occurrence)
+		}
+		if fmt.Sprint(got) != want {
+			t.Errorf("of %d rounds, %v get faults, want %s", rounds, got, want)
 		}
 	}
 }

@@ -173,12 +173,6 @@ func Scenarios(method Method, run *FaultFreeRun) (scenarios []*Scenario, notes [
 		return min(1, len(a.RepeatedKinds())) - min(1, len(b.RepeatedKinds()))
 	})
 	injectsFaults := method == Messages || method == Requests
-	for i := range run.Works {
-		if equivalent := run.firstEquivalentOf(i); equivalent < i && injectsFaults {
-			notes = append(notes, fmt.Sprintf("%s is handled just as %s is, which gets the faults for both",
-				method.NameOf(i), method.NameOf(equivalent)))
-		}
-	}
 	if run.LacksSignals && injectsFaults {
 		notes = append(notes, "this system has no SIGTERM, so that no shutdown is tried")
 	}
@@ -288,7 +282,7 @@ func (p planner) duplicates() (scenarios []*Scenario) {
 				Script: Duplicate, Messages: []int{i, last},
 			})
 		}
-		if len(p.handlerOf(i)) > 0 {
+		if len(w.Handler) > 0 {
 			race := Scenario{
 				Kind: fault.DuplicateRace, Subject: name, When: "two replicas get " + name + " at once",
 				Script: Race, Messages: []int{i, i},
@@ -322,9 +316,9 @@ func (p planner) races() (scenarios []*Scenario) {
 // publish. Each operation of the handler and of the relay gets each applicable kind in
 // [fault.Table], and acknowledgements get a crash.
 func (p planner) faults() (scenarios []*Scenario) {
-	for i := range p.Works {
-		scenarios = append(scenarios, p.faultsAt(i, faultTargets(p.handlerOf(i)), false)...)
-		scenarios = append(scenarios, p.faultsAt(i, p.relayOf(i), true)...)
+	for i, w := range p.Works {
+		scenarios = append(scenarios, p.faultsAt(i, faultTargets(w.Handler), false)...)
+		scenarios = append(scenarios, p.faultsAt(i, faultTargets(w.Relay), true)...)
 		for _, ack := range p.lostAcks(i) {
 			when := "the process crashes before its " + ack.String()
 			if ack == op.Acknowledgement.First() {
@@ -332,7 +326,7 @@ func (p planner) faults() (scenarios []*Scenario) {
 			}
 			scenarios = append(scenarios, p.withFault(i, fault.Crash, ack, when))
 		}
-		scenarios = slices.Concat(scenarios, p.overlappingMessages(i), p.leftoverStateFaults(i))
+		scenarios = append(scenarios, p.overlappingMessages(i)...)
 	}
 	return scenarios
 }
@@ -392,47 +386,16 @@ func (p planner) withFault(i int, kind *fault.Kind, at op.ID, when string) *Scen
 	return s
 }
 
-// leftoverStateFaults returns a few scenarios for message i if it is the second of several
-// consecutive messages that the program handles in the same way, of which only the first gets all
-// faults. In these scenarios, it matters that message i-1 has left data behind:
-//
-//   - After a crash, the new process starts with that data in its stores, but not in its memory.
-//   - A failed write outside a transaction, such as a Redis SET, leaves an old value rather than
-//     none.
-func (p planner) leftoverStateFaults(i int) (scenarios []*Scenario) {
-	if p.firstEquivalentOf(i) != i-1 {
-		return nil
-	}
-	operations := faultTargets(p.Works[i].Handler)
-	if at := slices.IndexFunc(operations, fault.Crash.Fits); at >= 0 {
-		when := fmt.Sprintf("the process crashes as it begins with %s, and another starts beside what %s has left",
-			p.NameOf(i), p.NameOf(i-1))
-		s := p.withFault(i, fault.Crash, operations[at].ID(), when)
-		s.Kind = fault.Restart
-		scenarios = append(scenarios, s)
-	}
-	for _, o := range operations {
-		if o.Autocommits && o.IsAtomic && o.Lock == "" {
-			scenarios = append(scenarios, p.withFault(i, fault.Failure, o.ID(), fmt.Sprintf(fault.Failure.When, o.ID())))
-		}
-	}
-	return scenarios
-}
-
 // lostAcks returns the acknowledgements for message i before which a crash is tried, because losing
-// them causes a redelivery. It returns nil if the program handles an earlier message in the same
-// way, since only the earlier message then gets the crashes.
+// them causes a redelivery.
 func (p planner) lostAcks(i int) []op.ID {
-	switch w := p.Works[i]; {
-	case p.firstEquivalentOf(i) < i:
-		return nil
-	case p.Method == Requests && w.Delivery == nil:
+	w := p.Works[i]
+	if p.Method == Requests && w.Delivery == nil {
 		// For a request that no broker delivers, the service's response is recorded as the first
 		// acknowledgement. Leave it out, since nobody repeats the request if the response is lost.
 		return slices.DeleteFunc(slices.Clone(w.Acks), func(ack op.ID) bool { return ack == op.Acknowledgement.First() })
-	default:
-		return w.Acks
 	}
+	return w.Acks
 }
 
 // overlappingMessages returns the scenarios in which the next message arrives while a statement or
@@ -457,13 +420,13 @@ func (p planner) overlappingMessages(i int) (scenarios []*Scenario) {
 	// Acknowledging the later message may also acknowledge the unfinished earlier message, as a
 	// Kafka offset does, and a crash then loses the earlier message. A program that acknowledges
 	// early does not need this scenario, since it loses a message in any crash.
-	if operations := p.handlerOf(i); len(operations) > 0 && bothUseBroker && !p.AcksEarly {
+	if operations := p.Works[i].Handler; len(operations) > 0 && bothUseBroker && !p.AcksEarly {
 		add(", and the process then crashes", fault.Crash, operations[0])
 	}
 	// Delay the relay's first send, so that the next message stores its outbox row after the relay
 	// has read its batch. A faulty relay then marks that row as sent too, although it has never
 	// sent the row.
-	relay := p.relayOf(i)
+	relay := p.Works[i].Relay
 	if at := slices.IndexFunc(relay, op.Operation.IsOutgoing); at >= 0 {
 		add("", fault.Delay, relay[at])
 	}
