@@ -62,6 +62,10 @@ func compareWithGoldenFile(t *testing.T, test *engine.Test, name string) (note s
 	recorder := test.Recorder()
 	golden, err := readGoldenFile(name)
 	if isRecording() {
+		if doubts := test.Doubts(); doubts != nil {
+			announce(t, test.Hide("the fault-free run may have lost a message, so check "+name+":\n"+
+				strings.Join(doubts, "\nand ")))
+		}
 		return record(test, name, golden)
 	}
 	command := fmt.Sprintf("%s=1 go test -run '%s'", recordVariable, runPattern(t))

@@ -94,7 +94,7 @@ var faultRows = sync.OnceValue(func() map[string]bool {
 	}
 	rows := map[string]bool{}
 	ast.Inspect(file, func(n ast.Node) bool {
-		if spec, ok := n.(*ast.ValueSpec); ok {
+		if spec, ok := n.(*ast.ValueSpec); ok && spec.Names[0].IsExported() {
 			rows[spec.Names[0].Name] = true
 		}
 		return true

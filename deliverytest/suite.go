@@ -56,8 +56,7 @@ func (s Service[M]) test(t *testing.T, method plan.Method, messages []M) {
 	if err != nil {
 		t.Fatal(test.Hide(err.Error()))
 	}
-	j := &judge.Judge{Method: method, Accepted: s.accepted, AcksEarly: test.AcksEarly, Locate: sources.Locate}
-	if !judgeAll(t, test, j, scenarios) {
+	if !judgeAll(t, test, test.NewJudge(s.accepted, sources.Locate), scenarios) {
 		return
 	}
 	var note string
@@ -92,7 +91,7 @@ func (s Service[M]) validate(method plan.Method, messages int) error {
 	}
 	for _, a := range s.accepted {
 		if strings.TrimSpace(a.Reason) == "" || a.Reason == judge.Placeholder {
-			return fmt.Errorf("%s: Accept(%q) needs a reason", a.At, a.What)
+			return fmt.Errorf("Accept(%q) at %s needs a reason", a.What, a.At)
 		}
 	}
 	switch {
@@ -130,6 +129,7 @@ func (s Service[M]) spec(method plan.Method, messages []M, database *op.Database
 	}
 	for _, m := range messages {
 		spec.Messages = append(spec.Messages, state.Describe(m))
+		spec.Shown = append(spec.Shown, state.Show(m))
 	}
 	hosts := new(sync.Map)
 	spec.Start = func(p *engine.Process) (engine.Handler, error) {
@@ -160,46 +160,59 @@ func (s Service[M]) spec(method plan.Method, messages []M, database *op.Database
 	return spec
 }
 
-// judgeAll reports each scenario as a subtest of t, and then prints a report for each cause of the
-// failures. The subtests run one after another, so that the output has a fixed order. judgeAll
-// stops early and returns false if a scenario shows that the test itself is set up wrongly, because
-// the remaining scenarios would fail in the same way.
+// judgeAll reports each scenario as a subtest of t, and then prints the failures. A failed subtest
+// prints nothing itself, since many scenarios usually fail in the same way. The subtests run one
+// after another, so that the output has a fixed order. judgeAll stops early and returns false if a
+// scenario shows that the test itself is set up wrongly, because the remaining scenarios would fail
+// in the same way.
 func judgeAll(t *testing.T, test *engine.Test, j *judge.Judge, scenarios []*plan.Scenario) bool {
 	t.Helper()
 	judged := 0
-	isMisuse := false
+	isAborted := false
 	for _, scenario := range scenarios {
-		var v judge.Verdict
 		t.Run(scenario.Name(), func(t *testing.T) {
 			t.Helper()
 			judged++
-			if o, err := test.Outcome(scenario); err != nil {
-				v = judge.Verdict{IsMisuse: true, Failure: err.Error()}
-			} else if o == nil {
-				t.Log("the service does not try again, so see its " + scenario.Shorter.Label())
-			} else {
-				v = j.Decide(scenario, o, runPattern(t))
-			}
-			logNotes(t, v.Accepted...)
-			if v.Failure != "" {
-				t.Error(test.Hide(v.Failure))
+			switch v := j.Decide(scenario, test.Outcomes(scenario), runPattern(t)); v.Status {
+			case judge.Passed:
+				logNotes(t, v.Text)
+			case judge.Skipped:
+				t.Skip(v.Text)
+			case judge.Failed:
+				t.Fail()
+			case judge.Aborted:
+				isAborted = true
+				t.Error(test.Hide(v.Text))
 			}
 		})
-		if v.IsMisuse {
-			isMisuse = true
+		if isAborted {
 			break
 		}
 	}
-	logNotes(t, j.Notes()...)
-	for _, report := range j.Causes() {
-		t.Error(test.Hide(report))
+	for _, text := range j.Reports() {
+		t.Error(test.Hide(text))
 	}
-	if !isMisuse && judged == len(scenarios) {
+	logNotes(t, test.Hide(j.Tolerated()))
+	announce(t, test.Hide(j.Untested()))
+	if !isAborted && judged == len(scenarios) {
 		for _, err := range j.Unneeded() {
 			t.Error(err)
 		}
 	}
-	return !isMisuse
+	return !isAborted
+}
+
+// announce shows a note to the user even if t passes, unless the note is empty. go test shows the
+// log of a passing test only with -v, so the note then goes to standard output.
+func announce(t *testing.T, note string) {
+	t.Helper()
+	switch {
+	case note == "":
+	case testing.Verbose(), t.Failed():
+		t.Log(note)
+	default:
+		fmt.Printf("%s: %s\n", t.Name(), note)
+	}
 }
 
 // logNotes writes each note that is not empty to the log of t.

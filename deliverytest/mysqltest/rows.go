@@ -25,6 +25,18 @@ func (d *database) Rows() (tables map[string][]string, err error) {
 	return tables, err
 }
 
+// UniqueKeys implements [op.Store].
+func (d *database) UniqueKeys() (map[string][][]string, error) {
+	rows, err := texts(d.server.admin, `SELECT table_name, GROUP_CONCAT(column_name SEPARATOR '/')
+		FROM information_schema.statistics WHERE table_schema = ? AND non_unique = 0
+		GROUP BY table_name, index_name HAVING count(column_name) = count(*)`, d.name)
+	keys := map[string][][]string{}
+	for _, row := range rows {
+		keys[row[0]] = append(keys[row[0]], strings.Split(row[1], "/"))
+	}
+	return keys, err
+}
+
 // readRows reads the rows of all tables in one transaction, so that the rows are consistent with
 // each other.
 func (d *database) readRows() (map[string][]string, error) {

@@ -11,9 +11,6 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
-// source is the prefix for the names of Redis's tables in the final state, as in "redis:lock:*".
-const source = "redis:"
-
 // A keyspace is the proxy's record of a server's keys, from which the final state is made. It keeps
 // each key as the key was last written, even after the key has expired.
 //
@@ -89,7 +86,7 @@ func (s keyspace) clone() keyspace {
 func (s keyspace) rows() map[string][]string {
 	tables := map[string][]string{}
 	for _, e := range s.entries {
-		tables[source+e.keyPattern] = append(tables[source+e.keyPattern], e.row)
+		tables[state.KeyPrefix+e.keyPattern] = append(tables[state.KeyPrefix+e.keyPattern], e.row)
 	}
 	for name, rows := range s.published {
 		tables[name] = append(tables[name], rows...)
@@ -197,7 +194,7 @@ func (s keyspace) record(c *client, r request, did effect, contents map[key]cont
 		}
 	}
 	for _, m := range did.messages {
-		name := source + "published:" + naming.keyPattern(key{name: m.channel})
+		name := state.KeyPrefix + "published:" + naming.keyPattern(key{name: m.channel})
 		row := encode(map[string]any{"channel": state.TextOf([]byte(m.channel)), "value": scalarOf(m.body)})
 		s.published[name] = append(s.published[name], row)
 	}

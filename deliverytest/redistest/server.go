@@ -181,6 +181,9 @@ func (s *server) ShiftTimes(time.Duration, []time.Time) error {
 // the server listens.
 func (s *server) IsBypassed() (bool, error) { return false, nil }
 
+// UniqueKeys implements [op.Store]. Redis has no tables with columns.
+func (s *server) UniqueKeys() (map[string][][]string, error) { return nil, nil }
+
 // MaxConnections implements [op.Store]. It returns Redis's default limit for one server. Each copy
 // is a separate server, so the copies share no limit.
 func (s *server) MaxConnections() (int, error) { return 10000, nil }

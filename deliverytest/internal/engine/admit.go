@@ -116,6 +116,9 @@ func (r *run) recordProgress(p *Process, w *work, o op.Operation, effect fault.E
 	if o.IsOutgoing() || effect.GivesError() || effect.Then == fault.Kill {
 		w.hasTried = true
 	}
+	if o.IsOutgoing() && !w.HasPolled() && !w.began.IsZero() {
+		r.sendDelay = max(r.sendDelay, now.Sub(w.began), time.Nanosecond)
+	}
 }
 
 // traces returns an action that, when it is carried out, adds a line for a request of process p to

@@ -10,7 +10,6 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/idle"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/judge"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
-	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
 // This file calls the code under test, recovers from its panics, and limits its time.
@@ -127,6 +126,7 @@ func (r *run) begin(p *Process, w *work) *call {
 		name = "the relay"
 	}
 	p.work, p.Work = w, w.Work
+	w.began = time.Now()
 	if !p.hasEnded() {
 		p.Phase = idle.Working
 	}
@@ -153,8 +153,7 @@ func (r *run) begin(p *Process, w *work) *call {
 // traceDelivery adds a line to the trace which says that process p gets the message with the given
 // index. The caller holds run.mu.
 func (r *run) traceDelivery(p *Process, message int) {
-	text := fmt.Sprintf("gets %s: %s", r.Method.NameOf(message), state.Short(r.Messages[message]))
-	r.trace.Event(p.name, text, "")
+	r.trace.Delivers(p.name, r.Method.NameOf(message), r.Shown[message])
 }
 
 // await waits until the call c ends, or until the run ends with a problem such as a timeout. It

@@ -29,7 +29,7 @@ func TestCrashes(t *testing.T) {
 		{
 			name: "an inbox row before the effect", service: service{handle: recordsFirst}, only: "crash",
 			fails: []string{"crash: accounts.cents too low"},
-			says:  `A +INSERT inbox\n +A +UPDATE accounts +<-- the process CRASHES before this\n +B gets message 1`,
+			says:  `INSERT inbox\n +UPDATE accounts +<-- injected fault: the process CRASHES before this\n2. Message 1 is delivered again, to process B`,
 		},
 		{
 			name: "an inbox row after the effect", only: "duplicate$|crash",
@@ -101,11 +101,11 @@ func TestCrashes(t *testing.T) {
 		},
 		{
 			name: "a publish after the commit", service: service{handle: publishesAfterCommit}, method: plan.Requests, only: "crash",
-			fails: []string{"crash: missing publish:credited"},
+			fails: []string{"crash: accounts and inbox without publish:credited"},
 		},
 		{
 			name: "a publish after the commit of a program", service: server(publishesAfterCommit, 0, nil), method: plan.Requests, only: "crash",
-			fails: []string{"crash: missing publish:credited"},
+			fails: []string{"crash: accounts and inbox without publish:credited"},
 		},
 		{
 			name: "a request comes again if its response is lost in a crash", only: "crash at acknowledgement",
@@ -135,7 +135,7 @@ func TestCrashes(t *testing.T) {
 		{name: "a lease of hours ends", service: service{handle: storeEvent, relay: leasingRelay(6 * time.Hour)}, only: "crash at relay"},
 		{
 			name: "a lease of a week does not end", service: service{handle: storeEvent, relay: leasingRelay(7 * 24 * time.Hour)}, only: "crash at relay publish",
-			fails: []string{"crash: missing publish:credited, extra outbox"}, says: "an hour passes.*a day passes",
+			fails: []string{"crash: extra outbox + missing publish:credited"}, says: "An hour passes.*A day passes",
 		},
 		{name: "the lease of a program ends", service: server(storeEvent, time.Second, leasingRelay(6*time.Hour)), method: plan.Requests, only: "crash at publish"},
 		{name: "a consumer passes each scenario", service: consumer(settleAfter(time.Second, credit)), messages: 2},

@@ -16,7 +16,8 @@
 // Package plan derives the scenarios from the recorded operations. A scenario has a list of faults
 // and a script. The script plays the part of the broker or the client, and returns the final states
 // that would be right. Each scenario gets its own run, and many runs go in parallel.
-// [Test.Outcome] compares the final state of such a run with the right states.
+// [Test.Outcomes] compares the final state of such a run with the right states. A scenario that a
+// report shows is run twice more, to tell the user if its failure depends on chance.
 //
 // # Processes and turns
 //

@@ -69,6 +69,10 @@ func (d *fakeDatabase) Rows() (map[string][]string, error) {
 	return tables, nil
 }
 
+func (*fakeDatabase) UniqueKeys() (map[string][][]string, error) {
+	return map[string][][]string{"accounts": {{"id"}}, "payments": {{"id"}}}, nil
+}
+
 func (d *fakeDatabase) Copy() (op.Store, error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -46,6 +47,8 @@ type template struct {
 	// rows holds the rows of the databases after the setup, by table. A final state lists only what
 	// differs from these rows.
 	rows map[string][]string
+	// uniqueKeys lists the columns of each primary or unique key, by table.
+	uniqueKeys map[string][][]string
 	// findings holds what the first call of the test's Start function has shown about the service,
 	// such as a port that it needs.
 	findings
@@ -77,7 +80,13 @@ func (t *Test) newTemplate() (*template, error) {
 	if r.watch.Learner != nil {
 		made.profile = r.watch.Lasting()
 	}
-	return made, cmp.Or(r.err(), err, r.eachStore(op.Store.Freeze))
+	made.uniqueKeys = map[string][][]string{}
+	keysErr := r.eachStore(func(s op.Store) error {
+		keys, err := s.UniqueKeys()
+		maps.Copy(made.uniqueKeys, keys)
+		return err
+	})
+	return made, cmp.Or(r.err(), err, keysErr, r.eachStore(op.Store.Freeze))
 }
 
 // setUp calls the user's Setup function, if there is one. r must be a new run on empty servers.
@@ -98,6 +107,9 @@ type faultFreeRun struct {
 	plan.FaultFreeRun
 	// snapshots holds the state before the first message, followed by the state after each message.
 	snapshots []state.Snapshot
+	// sendDelay is the longest time from the delivery of a message to a publish or an HTTP write of
+	// its handler.
+	sendDelay time.Duration
 	// output holds the lines that a program has printed, without their variable parts. The trace of
 	// a scenario uses them to tell usual output from new output.
 	output map[string]bool
@@ -117,7 +129,9 @@ func (r *run) runFaultFree() (ff faultFreeRun, err error) {
 	if _, err := r.liveProcess(nil); err != nil {
 		return ff, err
 	}
-	return r.system.deliverOnce()
+	ff, err = r.system.deliverOnce()
+	r.locked(func() { ff.sendDelay = r.sendDelay })
+	return ff, err
 }
 
 // errDeadLetter is the error for a fault-free run in which the service stores a message in one of
@@ -215,6 +229,43 @@ func (t *Test) deliverInOrder(first int, others ...int) []state.Snapshot {
 	return []state.Snapshot{got}
 }
 
+// restartBetweenMessages makes a run without faults in which the service is restarted after each
+// message, once it has finished its work. It returns the messages and HTTP calls of that run that
+// the fault-free run lacks, apart from duplicates and from what the service sends as it starts. A
+// service that sends more after a mere restart has lost something in the fault-free run.
+func (t *Test) restartBetweenMessages() []state.Difference {
+	var got state.Snapshot
+	_, err := t.withRun(t.template, t.share, func(r *run) (err error) {
+		r.locked(func() { r.watch.Mode = idle.FaultFree })
+		for i := 0; i < len(t.Messages) && err == nil; i++ {
+			if err = r.deliver(nil, i); err == nil {
+				err = r.stop(r.current)
+			}
+		}
+		if err == nil { // the last process gets no message, but its relay may find rows
+			_, err = r.system.perform(relaying(len(t.Messages) - 1))
+		}
+		got, err = r.snapshotUnless(err)
+		return err
+	})
+	if err != nil {
+		return nil // the scenarios with a crash report why the service fails after a restart
+	}
+	return slices.DeleteFunc(t.first.diff(t.FinalState(), got), func(d state.Difference) bool {
+		return d.Kind != state.Extra || !state.IsSent(d.Source) || t.snapshots[0].Has(d.Source)
+	})
+}
+
+// Doubts returns a sentence for each sign that the fault-free run has lost a message, which a golden
+// file would then lack too. It makes a further run.
+func (t *Test) Doubts() []string {
+	doubts := t.SilentMessages(t.Method)
+	for _, d := range t.addedByRestart() {
+		doubts = append(doubts, "if the service is merely restarted between its messages, "+d.Text)
+	}
+	return doubts
+}
+
 // learn makes another fault-free run on a copy of the data in from, with ID sequences that start at
 // other numbers. Values that differ from the first fault-free run, such as generated IDs, are
 // replaced by placeholders in all later comparisons.
@@ -250,9 +301,6 @@ func (t *Test) compareRuns(r *run, again faultFreeRun, err error, hasSameSeed bo
 		seen[1] = append(seen[1], again.snapshots[i].Without(t.Ignores))
 	}
 	t.placeholders.Learn(seen[0], seen[1])
-	for _, d := range t.placeholders.Reordered(seen[0][len(t.Messages)], seen[1][len(t.Messages)]) {
-		t.placeholders.Unorder(d.Source)
-	}
 	if !hasSameSeed {
 		// Remaining differences are no error: the second call of Setup may have stored other UUIDs
 		// and times, which have no placeholders.

@@ -42,9 +42,9 @@ func (f function) workFor(p *Process, o op.Operation) *work {
 			"If it belongs to a relay, do not run its loop, not even for a limited time, but pass one round to Process.Relay", state.Short(o.Text)))
 		return nil
 	}
-	if p.work != nil && p.work.IsRelay && o.Kind == op.Publish {
-		// Record the publish as an operation of the relay. Some relays publish only after a fault,
-		// so the fault-free run may not have recorded it.
+	if p.work != nil && p.work.IsRelay && o.IsOutgoing() {
+		// Record the publish or call as an operation of the relay. Some relays send only after a
+		// fault, so the fault-free run may not have recorded it.
 		f.relay.Operations = append(slices.Clip(f.relay.Operations), o)
 	}
 	// During the test's Start function p.work is nil, so its requests get no faults.
@@ -72,22 +72,25 @@ func (f function) task(p *Process, w *work) func() error {
 			}
 			return err
 		}
-		f.trace.Event(p.name, "runs its relay", "")
+		f.trace.Begins(p.name, "runs its relay", "")
 	} else {
 		f.traceDelivery(p, w.Message)
 	}
 	w.hasReturned = false
-	if !slices.ContainsFunc(p.links, isBroker) {
-		return call
-	}
+	hasBroker := slices.ContainsFunc(p.links, isBroker)
 	return func() error {
+		err := call()
+		if !hasBroker {
+			p.sleep(f.waitAfterFailure(w, err, 0))
+			return err
+		}
 		// A broker's client that waits for no confirmation may send its message after the call has
 		// returned, so the task also waits until the process is idle.
-		err := call()
 		f.locked(func() {
 			w.hasReturned = !p.hasEnded()
 			p.Acts(time.Now())
 		})
+		p.sleep(f.waitAfterFailure(w, err, idle.Reaction))
 		// The run records any error of this wait.
 		p.awaitIdle(f.quiet)
 		return err
@@ -292,7 +295,7 @@ func (f function) deliverOnce() (ff faultFreeRun, err error) {
 		relayActs = relayActs || slices.ContainsFunc(relay.Operations, op.Operation.IsOutgoing) ||
 			slices.ContainsFunc(now.Sources(), isNew)
 		hasRows = hasRows || slices.ContainsFunc(handled.Sources(), func(source string) bool {
-			return state.IsOutbox(source) || judge.Relay{Operations: relay.Operations}.Uses(source, "")
+			return state.IsOutbox(source) || judge.Relay{Operations: relay.Operations}.Uses(source)
 		})
 		last := len(ends) - 1
 		ff.snapshots = append(ff.snapshots, now)

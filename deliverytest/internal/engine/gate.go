@@ -2,6 +2,7 @@ package engine
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/idle"
@@ -107,18 +108,27 @@ func (r *run) decidePublish(through *Process, o op.Operation) decision {
 	if r.Ignores(state.TopicPrefix+m.Topic, "") {
 		// A publish to a topic that the test ignores gets no fault and is not recorded. The service
 		// may make it at any time, as it does with metrics.
+		r.hasPublishedIgnored = true
 		return decision{verdict: op.Pass}
 	}
 	p := r.actor(through)
 	request := p.Sends(o, time.Now())
 	d := r.admit(through, o)
 	verdict := d.responseVerdict
+	// A client that misses one confirmation loses its connection, and so may repeat each publish
+	// that was under way at some moment between this request and its response.
+	source := state.TopicPrefix + m.Topic
+	p.publishing = append(p.publishing, source)
+	underWay := slices.Clone(p.publishing)
 	d.onResponse = func(response op.Response) decision {
 		p.Receives(request, response, time.Now())
 		if verdict == op.Fail {
 			p.lostConfirmation = true
+			r.unconfirmed = slices.Concat(r.unconfirmed, underWay, p.publishing)
 			p.MissesResponse(response.Delay, time.Now())
 		}
+		at := slices.Index(p.publishing, source)
+		p.publishing = slices.Delete(p.publishing, at, at+1)
 		if response.Outcome == op.Forwarded && p.work != nil {
 			p.work.Unrouted[m.Topic] = true
 		}
@@ -208,6 +218,9 @@ func (r *run) decideStatement(through *Process, o op.Operation) decision {
 		}
 		if hasFoundWork := p.Receives(request, response, time.Now()); hasFoundWork {
 			r.trace.Operation(p.name, o.Text, "")
+		}
+		if o.IsDelete() && !response.HasFailed && !request.IsBackground && p.work != nil {
+			r.deleted[deletion{p.work.Message, o.Name}] += response.Rows
 		}
 		p.sessions[o.Session]--
 		if p.sessions[o.Session] == 0 {

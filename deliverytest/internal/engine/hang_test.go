@@ -11,7 +11,7 @@ import (
 
 // An operation hangs before its process crashes, so that code which does not wait for it shows its bug.
 func TestHangs(t *testing.T) {
-	const lost = "accounts.cents too low, missing inbox"
+	const lost = "accounts.cents too low + missing inbox"
 	// within runs f in a goroutine, and reports whether f has succeeded in time.
 	within := func(a *app, limit time.Duration, f func() error) bool {
 		succeeded := make(chan struct{})

@@ -101,6 +101,8 @@ type testCase struct {
 	only string
 	// faults, if set, replaces the planned scenarios by one that injects these faults in order.
 	faults []fault.Fault
+	// records adds to the output what the test would say if it recorded its golden file.
+	records bool
 
 	// fails holds the argument of each Accept that the test must suggest, and so names each
 	// cause of its failures. The test must pass if fails and stops are both empty.
@@ -109,6 +111,8 @@ type testCase struct {
 	stops string
 	// says, if set, is a pattern for the test's whole output.
 	says string
+	// omits, if set, is a pattern that the test's output must not match.
+	omits string
 }
 
 // A verdict is what a test has reported.
@@ -127,14 +131,26 @@ func (v verdict) String() string {
 	return strings.Join(slices.Concat(v.notes, v.failures, []string{fmt.Sprint(v.err)}), "\n")
 }
 
-var suggestion = regexp.MustCompile(`\.Accept\("(.*?)", "REASON"\)`)
+var (
+	suggestion    = regexp.MustCompile(`\.Accept\("(.*?)", "REASON"\)`)
+	startOfReport = regexp.MustCompile(`^Failure \d+:`)
+)
 
-// runCases runs each case in its own bubble, and checks its verdict.
+// runCases runs each case in its own bubble, and checks its verdict. A case that fails must pass once
+// each suggested Accept is pasted.
 func runCases(t *testing.T, cases []testCase) {
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) { c.check(t, c.run()) })
+			if c.fails == nil || slices.Contains(c.fails, "no Accept") || c.stops != "" {
+				return
+			}
+			pasted := c
+			pasted.accept = slices.Concat(c.accept, c.fails)
+			pasted.fails = nil
+			pasted.says = ""
+			synctest.Test(t, func(t *testing.T) { pasted.check(t, pasted.run()) })
 		})
 	}
 }
@@ -158,6 +174,8 @@ func (c testCase) check(t *testing.T, v verdict) {
 		t.Errorf("got the failures %q, want %q:\n%s", causes, c.fails, v)
 	case !matches(c.says, v.String()):
 		t.Errorf("the output does not match %q:\n%s", c.says, v)
+	case c.omits != "" && matches(c.omits, v.String()):
+		t.Errorf("the output matches %q:\n%s", c.omits, v)
 	}
 }
 
@@ -182,31 +200,34 @@ func (c testCase) run() (v verdict) {
 		}}
 		test.executeAhead(scenarios)
 	}
-	j := &judge.Judge{Method: test.Method, AcksEarly: test.AcksEarly}
+	var accepted []judge.Acceptance
 	for _, what := range c.accept {
-		j.Accepted = append(j.Accepted, judge.Acceptance{What: what, Reason: "the test knows"})
+		accepted = append(accepted, judge.Acceptance{What: what, Reason: "the test knows"})
 	}
+	j := test.NewJudge(accepted, nil)
 	selected := regexp.MustCompile(c.only)
 	for _, scenario := range scenarios {
 		if !selected.MatchString(scenario.Name()) {
 			continue
 		}
-		outcome, err := test.Outcome(scenario)
-		if err != nil {
-			return verdict{err: err}
-		}
-		if outcome == nil {
-			v.notes = append(v.notes, "skipped "+scenario.Name())
-			continue
-		}
 		v.scenarios++
-		if decided := j.Decide(scenario, outcome, scenario.Name()); decided.IsMisuse {
-			return verdict{err: errors.New(decided.Failure)}
+		switch decided := j.Decide(scenario, test.Outcomes(scenario), scenario.Name()); decided.Status {
+		case judge.Aborted:
+			return verdict{err: errors.New(decided.Text)}
+		case judge.Skipped:
+			v.notes = append(v.notes, "skipped "+scenario.Name())
 		}
 	}
-	v.notes = append(v.notes, j.Notes()...)
-	for _, report := range j.Causes() {
-		v.failures = append(v.failures, test.Hide(report))
+	v.notes = append(v.notes, j.Tolerated(), j.Untested())
+	for _, text := range j.Reports() {
+		if startOfReport.MatchString(text) {
+			v.failures = append(v.failures, test.Hide(text))
+		} else {
+			v.notes = append(v.notes, test.Hide(text))
+		}
+	}
+	if c.records {
+		v.notes = append(v.notes, test.Doubts()...)
 	}
 	v.err = errors.Join(append(j.Unneeded(), test.Finish())...)
 	return v
@@ -224,6 +245,7 @@ func (c testCase) spec(m *fakeMachine) *Spec {
 	for _, e := range events[:cmp.Or(c.messages, 1)] {
 		spec.Messages = append(spec.Messages, e.String())
 	}
+	spec.Shown = spec.Messages
 	spec.Setup = func(p *Process) error {
 		client, addr := p.Attach(databaseBackend)
 		_, err := openDB(p.ctx, m, client, addr).insert("accounts", row{ID: "ann", Status: "new"})

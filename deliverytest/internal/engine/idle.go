@@ -7,6 +7,7 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/idle"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/judge"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/plan"
 )
 
 // This file waits until a process has done something, or has become idle. Package idle defines what
@@ -78,6 +79,20 @@ func (p *Process) awaitIdle(quiet func() time.Duration) error {
 		}
 		return poll, nil
 	})
+}
+
+// waitAfterFailure returns for how long to watch a process whose handling of w has ended with err,
+// before the process can count as idle. That is 0 unless a request has failed.
+//
+// A failure makes the response come early. The handler may already have given a message to a
+// producer that sends in the background, and that publish comes before the response in the
+// fault-free run. So the test waits half as long again as the publish took there, from the start of
+// its request, plus the given margin.
+func (r *run) waitAfterFailure(w *work, err error, margin time.Duration) time.Duration {
+	if err == nil || w.IsRelay || r.Method != plan.Requests || r.faultFree.sendDelay == 0 {
+		return 0
+	}
+	return r.faultFree.sendDelay*3/2 + margin
 }
 
 // shortenWait saves real waiting time after a fault, while process p has not acknowledged its

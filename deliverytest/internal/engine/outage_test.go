@@ -32,7 +32,7 @@ func publishDeadLetter(a *app, e event) error { return a.Publish("dead", e) }
 func withDeadLetters(s *Spec) { s.DeadLetters = []string{"publish:dead"} }
 
 func TestOutages(t *testing.T) {
-	const lost = "outage: accounts.cents too low, missing inbox"
+	const lost = "outage: accounts.cents too low + missing inbox"
 	ignoresErrors := func(a *app, e event) error {
 		credit(a, e)
 		return nil
@@ -51,7 +51,7 @@ func TestOutages(t *testing.T) {
 		return nil
 	}))
 	runCases(t, []testCase{
-		{name: "an ignored error", service: service{handle: ignoresErrors}, only: "failure", fails: []string{"failure: accounts.cents too low, missing inbox"}},
+		{name: "an ignored error", service: service{handle: ignoresErrors}, only: "failure", fails: []string{"failure: accounts.cents too low + missing inbox"}},
 		{name: "ignored errors are accepted", service: service{handle: ignoresErrors}, only: "failure|outage", accept: []string{"ignored errors"}},
 		{name: "each fault at one operation is accepted", service: service{handle: ignoresErrors}, only: "at COMMIT", accept: []string{"fault at COMMIT"}},
 		{
@@ -63,7 +63,7 @@ func TestOutages(t *testing.T) {
 				}
 				return err
 			}},
-			says: "tolerated failed_attempts",
+			fails: []string{"failure: extra failed_attempts"}, says: `add to Ignore: "failed_attempts"`,
 		},
 		{
 			name: "a relay ignores an error", only: "failure at relay publish",
@@ -97,14 +97,14 @@ func TestOutages(t *testing.T) {
 				}
 				return nil
 			})),
-			fails: []string{"failure: accounts.cents too low, missing inbox"},
+			fails: []string{"failure: accounts.cents too low + missing inbox"},
 		},
 		{name: "a shorter outage", service: service{handle: retrying(3, drop)}, only: "outage at BEGIN", configure: func(s *Spec) { s.Attempts = 2 }},
 		{name: "an outage without a retry repeats the failure", service: service{handle: credit}, only: "at BEGIN", says: "skipped message 1/outage at BEGIN"},
 		{name: "a dead letter comes again", service: service{handle: retrying(2, publishDeadLetter)}, configure: withDeadLetters},
 		{
 			name: "an undeclared dead letter", service: service{handle: retrying(2, publishDeadLetter)}, only: "outage at BEGIN",
-			fails: []string{"outage: extra publish:dead, accounts.cents too low, missing inbox"}, says: "list it in DeadLetters",
+			fails: []string{"outage: accounts.cents too low + extra publish:dead + missing inbox"}, says: `add to DeadLetters instead: "publish:dead"`,
 		},
 		{
 			name: "a duplicate is always a dead letter", only: "duplicate$", configure: withDeadLetters,
@@ -146,7 +146,7 @@ func TestOutages(t *testing.T) {
 				}
 				return err
 			}},
-			fails: []string{"failure: accounts.status, accounts.version too low"},
+			fails: []string{"failure: accounts.status + accounts.version too low"},
 		},
 		{name: "redeliveries without a pause use up the limit", service: consumer(settleAfter(0, credit)).with(limited), only: "outage", fails: []string{lost}},
 		{name: "redeliveries with a pause outlast the outage", service: consumer(settleAfter(time.Second, credit)).with(limited), only: "outage"},
@@ -186,7 +186,7 @@ func TestTwoFaults(t *testing.T) {
 		_, err := a.db.insert("outbox", row{ID: e.ID})
 		return err
 	}
-	const lost = "fault: missing publish:credited"
+	const lost = "crash, failure: missing publish:credited"
 	runCases(t, []testCase{
 		{name: "a correct function", service: service{handle: publishOrStore, relay: leasingRelay(time.Minute)}, method: plan.Requests},
 		{name: "a wrong function", service: service{handle: publishOrStore, relay: relayDeletingFirst}, method: plan.Requests, only: "after a failure", fails: []string{lost}},
@@ -210,13 +210,13 @@ func TestListsOfFaults(t *testing.T) {
 		{name: "a dead letter fails", service: service{handle: retrying(2, publishDeadLetter)}, configure: withDeadLetters, faults: onErrorPath},
 		{
 			name: "the error of a dead letter is ignored", service: service{handle: retrying(2, ignoresError)}, configure: withDeadLetters, faults: onErrorPath,
-			fails: []string{"failure: accounts.cents too low, missing inbox"},
+			fails: []string{"failure: accounts.cents too low + missing inbox"},
 		},
 		{name: "a program crashes twice", service: consumer(settleAfter(time.Second, credit)), faults: twoCrashes},
 		{
 			name: "a program without an inbox crashes twice", faults: twoCrashes,
 			service: consumer(settleAfter(time.Second, func(a *app, e event) error { return addCents(a.db, e) })),
-			fails:   []string{"crash: accounts.cents too high"}, says: "A +UPDATE accounts +<-- the process CRASHES.*B +acknowledges the message +<-- the process CRASHES",
+			fails:   []string{"crash: accounts.cents too high"}, says: "UPDATE accounts +<-- injected fault: the process CRASHES.*B starts.*acknowledges the message +<-- injected fault: the process CRASHES",
 		},
 		{
 			name: "the first fault never comes", service: service{handle: credit}, faults: []fault.Fault{at(fault.Failure, "SELECT other"), at(fault.Crash, "COMMIT")},

@@ -7,19 +7,22 @@ import (
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/fault"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/judge"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/plan"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
-// This file executes a scenario, and compares its final state with the fault-free run. Before it
-// reports a difference, it makes the further runs that may explain the difference.
+// This file executes a scenario, and compares its final state with the fault-free run.
 
 // An execution is the result of one run of a scenario. It keeps the final state, so that the state
 // can be compared again after further runs have shown, for example, which values are generated.
 type execution struct {
-	// Outcome holds what package judge needs to pass or fail the scenario, such as the right final
-	// states, the differences from them, and the trace.
+	// Outcome holds what package judge needs to pass or fail the scenario, such as the differences
+	// from the right final state, and the trace.
 	judge.Outcome
+	// want holds the final states that would be right. For a request that has failed, the first
+	// state has all effects of the request, and the second state has none.
+	want []state.Snapshot
 	// got is the final state of the run.
 	got state.Snapshot
 	// tolerance decides which differences in the final state are tolerated after the faults of the
@@ -27,22 +30,76 @@ type execution struct {
 	tolerance *judge.Tolerance
 	// faults holds the scenario's faults, and whether each had been injected by the end of the run.
 	faults fault.State
+	// deleted is the run's record of its deletes; see [run.deleted].
+	deleted map[deletion]int
 	// hasRelayed is true if the outbox relay of an in-process test has done anything in the run.
 	hasRelayed bool
+	// hasExitedEarly is true if the run has ended because its program exited before any fault.
+	hasExitedEarly bool
 	// ended is the time at which the run ended.
 	ended time.Time
 }
 
-// execute makes one run for a scenario. The run takes share slots of the semaphore that limits
+// execute makes the runs for a scenario. Each run takes share slots of the semaphore that limits
 // parallel runs. execute returns nil, and makes no run, for an outage of a server that the service
 // does not use again after the first error: the scenario in which the request fails just once has
 // already tested that.
-func (t *Test) execute(scenario *plan.Scenario, share int) *execution {
+func (t *Test) execute(scenario *plan.Scenario, share int) []*execution {
 	if scenario.Shorter != nil {
-		if shorter := t.executions[scenario.Shorter](); shorter.Err == nil && !shorter.faults.Last().HasLaterOperation {
+		shorter := t.executions[scenario.Shorter]()[0]
+		if shorter.Err == nil && !shorter.faults.Last().HasLaterOperation {
 			return nil
 		}
 	}
+	return slices.Concat(inParallel(1+scenario.ExtraRuns, func(int) []*execution {
+		return t.executePastRareExits(scenario, share)
+	})...)
+}
+
+// inParallel calls f concurrently with each index below n, and returns the results in the order of
+// the indexes.
+func inParallel[T any](n int, f func(int) T) []T {
+	results := make([]T, n)
+	var all sync.WaitGroup
+	for i := range n {
+		all.Add(1)
+		go func() {
+			defer all.Done()
+			results[i] = f(i)
+		}()
+	}
+	all.Wait()
+	return results
+}
+
+// executePastRareExits makes one run for a scenario, and returns its result as the last element.
+//
+// A program may exit by itself now and then, as after a race in its start. If the program exits
+// before any fault, the scenario is therefore run again, up to three times in all. An exit that
+// does not come each time is returned as the first element, with the problem [judge.RareExit]. Only
+// an exit that comes each time is the result of the scenario.
+func (t *Test) executePastRareExits(scenario *plan.Scenario, share int) []*execution {
+	const tries = 3
+	first := t.executeOnce(scenario, share)
+	last := first
+	for try := 1; try < tries && last.hasExitedEarly; try++ {
+		last = t.executeOnce(scenario, share)
+	}
+	// Up to its fault, a scenario with one of these scripts does only what the fault-free runs have
+	// done. So the scenario cannot have caused the exit, however often the exit comes.
+	isBlameless := scenario.Script == plan.Redeliver || scenario.Script == plan.Request
+	if !first.hasExitedEarly || last.hasExitedEarly && !isBlameless {
+		return []*execution{first}
+	}
+	first.Err = &judge.Problem{Kind: judge.RareExit, Text: first.Err.Error()}
+	if last.hasExitedEarly {
+		return []*execution{first}
+	}
+	return []*execution{first, last}
+}
+
+// executeOnce makes one run for a scenario.
+func (t *Test) executeOnce(scenario *plan.Scenario, share int) *execution {
 	e := new(execution)
 	from := t.template
 	if scenario.Script == plan.FirstRequest {
@@ -52,7 +109,7 @@ func (t *Test) execute(scenario *plan.Scenario, share int) *execution {
 	}
 	r, err := t.withRun(from, share, func(r *run) (err error) {
 		r.faults.Add(scenario.Faults...)
-		e.Want, err = scripts[scenario.Script](r, scenario.Messages)
+		e.want, err = scripts[scenario.Script](r, scenario.Messages)
 		e.got, err = r.snapshotUnless(err)
 		e.tolerance = r.tolerance()
 		return err
@@ -66,144 +123,144 @@ func (t *Test) execute(scenario *plan.Scenario, share int) *execution {
 	defer r.mu.Unlock()
 	e.Trace = r.trace
 	e.faults = r.faults.Clone()
+	e.deleted = r.deleted
 	e.hasRelayed = r.hasRelayed
+	e.hasExitedEarly = r.hasExitedEarly
 	e.IsSwallowed = r.faults.IsSwallowed()
+	e.IsInRelay = r.faults.Last().IsInRelay
 	e.IsStranded = r.watch.IsStranded
-	switch {
-	case err != nil, !r.faults.IsPending(): // the run has its own error, or has reached all faults
-	case r.faults.Last().IsOptional:
-		e.LacksOperation = !r.faults.Last().Operation.IsZero()
-	default:
+	e.LacksOperation = r.faults.LacksOperation()
+	if err == nil && r.faults.IsPending() && !r.faults.Last().IsOptional {
 		e.Err = &judge.Problem{Kind: judge.Unreached, Text: r.faults.Missed()}
 	}
 	return e
 }
 
-// Outcome waits for the run of a scenario, or makes that run, and returns how its final state
-// differs from the right states. It may make further runs to rule out harmless differences. It
-// returns nil if the scenario would only repeat another scenario.
-func (t *Test) Outcome(scenario *plan.Scenario) (*judge.Outcome, error) {
-	e := t.executions[scenario]()
-	if e == nil {
-		return nil, nil
+// Outcomes waits for the runs of a scenario, or makes those runs, and returns how the final state
+// of each run differs from the right states. Most scenarios have one run. The result is empty if
+// the scenario would only repeat another scenario.
+func (t *Test) Outcomes(scenario *plan.Scenario) (outcomes []*judge.Outcome) {
+	for _, e := range t.executions[scenario]() {
+		outcomes = append(outcomes, t.compare(scenario, e))
 	}
+	return outcomes
+}
+
+// Repeat runs each of the scenarios once more, in parallel, and returns their outcomes in the same
+// order.
+func (t *Test) Repeat(scenarios []*plan.Scenario) (outcomes []*judge.Outcome) {
+	repeats := inParallel(len(scenarios), func(i int) []*execution {
+		return t.executePastRareExits(scenarios[i], t.share)
+	})
+	for i, runs := range repeats {
+		outcomes = append(outcomes, t.compare(scenarios[i], runs[len(runs)-1]))
+	}
+	return outcomes
+}
+
+// compare returns the outcome of e, a run of the given scenario, with the differences from the
+// right final states. It may make further runs to find out which states are right.
+func (t *Test) compare(scenario *plan.Scenario, e *execution) *judge.Outcome {
 	if e.Err == nil && e.faults.HasEndedByTime() {
 		e = t.executeAlone(scenario)
 	}
 	t.isRelayIdle = t.isRelayIdle && !e.hasRelayed
 	if e.Err != nil {
-		return &e.Outcome, nil
+		return &e.Outcome
 	}
+	hasFailedRequest := t.Method == plan.Requests && len(e.want) == 2
 	differs := func() bool {
-		e.Differences, e.Tolerated = e.tolerance.Differences(t.placeholders.Diff, e.Want, e.got)
+		e.Differences, e.Tolerated = e.tolerance.Differences(t.placeholders.Diff, e.want, e.got)
 		return len(e.Differences) > 0
 	}
 	if j := scenario.Swap; j > 0 && differs() {
-		e.Want = slices.Concat(e.Want, t.finalStateOf(j-1, j, j-1))
-	}
-	if scenario.Script == plan.OutOfOrder && differs() {
-		e.tolerance.Inboxes = t.inboxes()
+		e.want = slices.Concat(e.want, t.finalStateOf(j-1, j, j-1))
 	}
 	// A value from a coarse clock, such as the current second, can be equal in the two fault-free
 	// runs and differ in a scenario. Another fault-free run, made after the scenario, shows that
 	// the value is generated.
 	if differs() && t.comparedAt.Before(e.ended) {
 		if err := t.learn(t.template); err != nil {
-			return nil, err
+			e.Err = &judge.Problem{Kind: judge.Misuse, Text: err.Error()}
+			return &e.Outcome
 		}
 		differs()
 	}
-	first := scenario.Messages[0]
-	isSwappedRace := t.Method == plan.Messages && scenario.Script == plan.Race && first > 0 && first == scenario.Swap
+	if hasFailedRequest && len(e.Differences) > 0 {
+		t.compareWithBothEnds(e)
+	}
+	if scenario.KeepsOrder() {
+		ignored := state.Patterns(slices.Concat(t.Ignore, t.DeadLetters))
+		e.Reordered = t.placeholders.Reordered(t.FinalState().Without(ignored), e.got.Without(ignored))
+	}
+	if scenario.Script == plan.Redeliver || scenario.Script == plan.Request {
+		e.SkippedDeletes = t.skippedDeletes(scenario.Messages[0], e)
+	}
+	return &e.Outcome
+}
+
+// differencesFrom returns the differences between the final state of e and the one state want,
+// apart from the tolerated differences.
+func (t *Test) differencesFrom(want state.Snapshot, e *execution) []state.Difference {
+	differences, _ := e.tolerance.Differences(t.placeholders.Diff, []state.Snapshot{want}, e.got)
+	return differences
+}
+
+// compareWithBothEnds describes the wrong final state of e, in which a request has failed, by its
+// differences from both right states: all effects of the request, and none.
+func (t *Test) compareWithBothEnds(e *execution) {
+	all, none := e.want[0], e.want[1]
+	undone, done := t.differencesFrom(all, e), t.differencesFrom(none, e)
+	effects := t.first.diff(none, all)
+	isEffectOfRequest := func(d state.Difference) bool {
+		return slices.ContainsFunc(effects, func(effect state.Difference) bool { return effect.Source == d.Source })
+	}
 	switch {
-	case len(e.Differences) == 0 && scenario.KeepsOrder():
-		e.Differences = t.reordered(scenario, e)
-	case len(e.Differences) > 0 && isSwappedRace && t.isReply(first):
-		e.Differences = nil
-		e.Tolerated = []string{"a race in which " + t.Method.NameOf(first) + " comes first, since it is a reply to what its predecessor sends"}
+	case !slices.ContainsFunc(undone, state.Difference.IsLacking):
+		// The request has had all its effects, and more, such as a duplicate.
+		e.Differences = undone
+	case !slices.ContainsFunc(done, isEffectOfRequest):
+		// The request has had none of its effects, but has left something else, such as a log.
+		e.Differences = done
+	default:
+		e.Done = done
+		e.Undone = undone
 	}
-	return &e.Outcome, nil
 }
 
-// isReply reports whether message i seems to be a reply to something that the service sends for
-// message i-1, so that message i can never come first. That is so if handling message i-1 publishes
-// something, and message i has no effect without message i-1.
-func (t *Test) isReply(i int) bool {
-	changes := func(from, to state.Snapshot, is func(source string) bool) bool {
-		return slices.ContainsFunc(t.first.diff(from, to), func(d state.Difference) bool { return is(d.Source) })
-	}
-	isSent := func(source string) bool { return !state.IsTable(source) || state.IsOutbox(source) }
-	return changes(t.snapshots[i-1], t.snapshots[i], isSent) &&
-		!slices.ContainsFunc(t.finalStateOf(i-1, i), func(alone state.Snapshot) bool {
-			return changes(t.snapshots[i-1], alone, func(source string) bool { return !state.IsInbox(source) })
-		})
+// ignoresTarget reports whether the test leaves out the table or the Redis keys of the statement o.
+func (t *Test) ignoresTarget(o op.Operation) bool {
+	return t.Ignores(o.Table(), "") || t.Ignores(state.KeyPrefix+o.Table(), "")
 }
 
-// findInboxes returns the tables with which the service deduplicates messages. It delivers the
-// first message twice. A table counts if it is named like an inbox, and if the second delivery uses
-// the table and from then on sends nothing and writes to no other kind of table.
-func (t *Test) findInboxes() (tables []string) {
-	works := [2]*work{handling(0), handling(0)}
-	r, _ := t.withRun(t.template, t.share, func(r *run) error {
-		for _, w := range works {
-			if _, err := r.system.perform(w); err != nil {
-				return err
-			}
+// A deletion identifies the deletes with one name that the service makes for one message.
+type deletion struct {
+	// message is the index of the test's message.
+	message int
+	// name is the name of the statement or command, such as "DEL balance:*".
+	name op.Name
+}
+
+// skippedDeletes returns the names of the deletes that the handler makes for the given message in
+// the fault-free run, but has never made in the run e, although e has all other effects of the
+// message. It returns only a delete that removes nothing in the whole fault-free run, as when the
+// test has not filled a cache. The final state cannot show that such a delete is lost.
+func (t *Test) skippedDeletes(message int, e *execution) (names []string) {
+	removed := map[op.Name]int{}
+	t.first.locked(func() {
+		for d, rows := range t.first.deleted {
+			removed[d.name] += rows
 		}
-		return nil
 	})
-	if r == nil || len(works[1].Operations) >= len(works[0].Operations) {
+	for _, o := range t.Works[message].Handler {
+		rows, isDelete := removed[o.Name]
+		_, wasMade := e.deleted[deletion{message, o.Name}]
+		if isDelete && rows == 0 && !wasMade && o.Occurrence == 1 && !t.ignoresTarget(o) {
+			names = append(names, o.Name.String())
+		}
+	}
+	if names != nil && len(t.differencesFrom(e.want[0], e)) > 0 {
 		return nil
 	}
-	for _, o := range works[1].Operations {
-		if table := o.Table(); state.IsInbox(table) {
-			tables = append(tables, state.TableNamed(table, t.FinalState()))
-		} else if o.IsOutgoing() || o.Name.Verb != "SELECT" && table != "" {
-			tables = nil
-		}
-	}
-	return tables
-}
-
-// reordered returns a difference for each topic whose messages are published in another order in
-// the execution e than in the fault-free run. A service may also publish in a random order. A topic
-// therefore counts only if three more runs of the scenario reorder it too, and three more
-// fault-free runs do not.
-func (t *Test) reordered(scenario *plan.Scenario, e *execution) []state.Difference {
-	const repeats = 3
-	compare := func(got state.Snapshot) []state.Difference {
-		ignored := state.Patterns(e.tolerance.Ignored)
-		return t.placeholders.Reordered(t.FinalState().Without(ignored), got.Without(ignored))
-	}
-	found := compare(e.got)
-	if !slices.ContainsFunc(found, func(d state.Difference) bool { return !t.isOrdered[d.Source] }) {
-		return found
-	}
-	var again [2 * repeats]state.Snapshot
-	var all sync.WaitGroup
-	for i := range again {
-		all.Add(1)
-		go func() {
-			defer all.Done()
-			if i < repeats {
-				again[i] = t.execute(scenario, t.share).got
-			} else {
-				again[i] = slices.Concat(t.deliverInOrder(len(t.Messages))...)
-			}
-		}()
-	}
-	all.Wait()
-	for _, d := range found {
-		t.isOrdered[d.Source] = true
-		for i, got := range again {
-			isSameTopic := func(other state.Difference) bool { return other.Source == d.Source }
-			isReordered := slices.ContainsFunc(compare(got), isSameTopic)
-			if hasFault := i < repeats; isReordered != hasFault {
-				t.placeholders.Unorder(d.Source)
-				e.Tolerated = append(e.Tolerated, d.Name+", which differs without a fault too")
-				break
-			}
-		}
-	}
-	return compare(e.got)
+	return names
 }

@@ -61,6 +61,9 @@ type Process struct {
 	// hasOperated is true once the process has made a request, such as a statement, for a message,
 	// other than an acknowledgement.
 	hasOperated bool
+	// publishing lists the topic of each publish through a broker's proxy that has no response yet,
+	// named as in [state.Entry.Source].
+	publishing []string
 	// lostConfirmation is true if a fault has withheld the broker's confirmation of a publish,
 	// which may have cost the process its connection.
 	lostConfirmation bool
@@ -97,6 +100,8 @@ type work struct {
 	// Work holds the index of the message, and the statements, publishes and other requests made
 	// for it so far.
 	*op.Work
+	// began is the time at which the latest process began on this work.
+	began time.Time
 	// hasTried is true if the current round of an in-process relay has sent something or has met a
 	// fault. Another round must then follow.
 	hasTried bool

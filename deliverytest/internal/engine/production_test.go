@@ -14,7 +14,7 @@ import (
 )
 
 func TestProductionFaults(t *testing.T) {
-	const lost = "accounts.cents too low, missing inbox"
+	const lost = "accounts.cents too low + missing inbox"
 	correct := settleAfter(time.Second, credit)
 	subscribesOnce := service{broker: &brokerConfig{isLog: true}, main: func(a *app) {
 		a.consumeOnce(correct)
@@ -138,7 +138,7 @@ func TestProductionFaults(t *testing.T) {
 					return setStatus(a, events[0])
 				}}
 			}(),
-			says: "which differs without a fault too",
+			fails: []string{"sometimes order of publish:items"},
 		},
 		{name: "a consumer joins its group again", service: consumer(correct).with(brokerConfig{isLog: true}), messages: 2, only: "rebalance"},
 		{name: "a consumer joins its group only once", service: subscribesOnce, messages: 2, only: "rebalance", fails: []string{"rebalance: stall"}},
@@ -208,7 +208,7 @@ func TestProductionFaults(t *testing.T) {
 		{name: "a relay stops at a failed row", service: service{handle: storeEvent, relay: relayWith(skipLocked)}, method: plan.Requests, messages: 2, only: "backlog"},
 		{
 			name: "a relay skips a failed row", service: service{handle: storeEvent, relay: skipsFailedRow}, method: plan.Requests, messages: 2, only: "backlog",
-			fails: []string{"failure: order of publish:credited"},
+			fails: []string{"sometimes order of publish:credited"},
 		},
 		{name: "a server opens its port after its start", service: discardsOldRows(false), method: plan.Requests, only: "first start"},
 		{name: "a server opens its port during its start", service: discardsOldRows(true), method: plan.Requests, only: "first start", fails: []string{"first start: missing publish:credited"}},

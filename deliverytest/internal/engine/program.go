@@ -9,6 +9,7 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/idle"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/judge"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/plan"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
@@ -38,7 +39,6 @@ func (r *run) becomeProgram(profile *idle.Profile) {
 	r.setSystem(&program{run: r}, 20*time.Second)
 	r.watch.Profile = profile
 	r.relay.IsConcurrent = true
-	r.relay.ReadsOutbox = profile.ReadsOutbox()
 	r.relay.Operations = append(r.relay.Operations, profile.BackgroundQueries()...)
 }
 
@@ -120,12 +120,24 @@ func (prog *program) workFor(p *Process, o op.Operation) *work {
 			prog.faults.Attempts, prog.faults.Failures(), backoff.Round(time.Second)))
 		return nil
 	}
-	if prog.onlyRelays && o.Kind == op.Publish && p.work != nil && p.work.HasPolled() {
-		// Record the publish as an operation of the relay. The fault-free run has not recorded it
-		// if the relay only sends what a handler has failed to publish.
+	if o.IsOutgoing() && p.work != nil && prog.isFallback(p) {
 		prog.relay.Operations = append(slices.Clip(prog.relay.Operations), o)
 	}
 	return p.work
+}
+
+// isFallback reports whether what process p sends now comes from a relay that only sends what a
+// handler has failed to send. The fault-free run has no record of the topics of such a relay. The
+// caller holds run.mu.
+func (prog *program) isFallback(p *Process) bool {
+	if prog.onlyRelays && p.work.HasPolled() {
+		// The program has no message to handle, and its known relay has found work.
+		return true
+	}
+	// A loop that finds nothing without a fault has found rows, and no other loop is known to send.
+	return p.HasFoundLeftovers && !slices.ContainsFunc(prog.faultFree.Works, func(w plan.Work) bool {
+		return slices.ContainsFunc(w.Relay, op.Is(op.Publish))
+	})
 }
 
 // hang returns the waits that hold back the request o of process p during a fault. The hang gives
@@ -180,7 +192,7 @@ func (prog *program) task(p *Process, w *work) func() error {
 	case w.IsRelay && p.IsStandby:
 		// The trace says "runs its relay" only for the second process of a race, since the relay of
 		// the first process has been running all along.
-		prog.trace.Event(p.name, "runs its relay", "")
+		prog.trace.Begins(p.name, "runs its relay", "")
 	case !w.IsRelay && !w.isGiven:
 		prog.traceDelivery(p, w.Message)
 	}
@@ -207,6 +219,7 @@ func (prog *program) deliverAndWait(p *Process, w *work) error {
 		if last := prog.lastFault(); last.AwaitsNextMessage && last.Message == w.Message && w.handlerErr == nil {
 			w.handlerErr = prog.sendDuringFault(p, w.Message+1)
 		}
+		p.sleep(prog.waitAfterFailure(w, w.handlerErr, idle.Reaction))
 	}
 	if err := p.awaitIdle(p.Quiet); err != nil && p.IsStandby {
 		// The second process of a race consumes from a separate broker, which will not redeliver

@@ -239,14 +239,18 @@ func (r *run) awaitRelay(ff faultFreeRun) error {
 			outbox = table
 		}
 	}
-	r.locked(func() { hasPoll = r.watch.HasPoll() })
+	hasPublished := final.HasMessages()
+	r.locked(func() {
+		hasPoll = r.watch.HasPoll()
+		hasPublished = hasPublished || r.hasPublishedIgnored && !r.MustPublish
+	})
 	consumes := ff.Works[0].Delivery != nil || ff.Works[len(ff.Works)-1].Delivery != nil
 	switch {
 	case len(r.current.linksTo(isBroker)) == 0, r.Ignores(state.TopicPrefix+"*", ""):
 		return nil
 	case outbox != "" && !hasPoll:
 		why = "the program stores a row in " + outbox + ", but the test sees no poll. The relay may never start, may poll only rarely between notifications, or may use another statement each time"
-	case !final.HasMessages() && (outbox != "" || r.MustPublish || !consumes):
+	case !hasPublished && (outbox != "" || r.MustPublish || !consumes):
 		why = "the program publishes nothing. Its relay may never start or find nothing, or the topic or stream may not exist"
 	default:
 		return nil

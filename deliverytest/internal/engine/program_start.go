@@ -238,15 +238,17 @@ func (p *Process) exited(status string) {
 	switch {
 	case p.hasEnded():
 		// The test itself has killed the executable.
-	case r.faults.IsReached(), !p.signalled.IsZero():
+	case r.faults.IsReached(), r.faults.IsInjected(), !p.signalled.IsZero():
 		// A program may exit after a fault, as with log.Fatal. A supervisor would start it again.
 		r.trace.Event(p.name, "exits with "+status, "")
 		p.end()
 	case p.work == nil && r.trace.HasPrinted("address already in use"):
 		r.giveUpLocked(judge.Misuse, "the program exits, since its port is in use. Give it one from Process.FreePort, or name its fixed one in Program.Port")
 	case p.work == nil:
+		r.hasExitedEarly = true
 		r.giveUpLocked(judge.Misuse, "the program exits as it starts, with "+status)
 	default:
+		r.hasExitedEarly = true
 		r.giveUpLocked(judge.Exited, "the program exits with "+status)
 	}
 }

@@ -81,13 +81,13 @@ func TestRaces(t *testing.T) {
 		{
 			name: "a check before the transaction", service: service{handle: checkThenCredit}, only: "duplicate race at UPDATE",
 			fails: []string{"duplicate race: accounts.cents too high"},
-			says: `A +BEGIN\n +A +UPDATE accounts +<-- PAUSED before this\n +B gets [^\n]*\n +B +SELECT inbox\n +B +BEGIN\n` +
-				` +B +UPDATE accounts\n +B +INSERT inbox\n +B +COMMIT\n +B returns nil\n +A +UPDATE accounts\n +A +INSERT inbox\n`,
+			says: `BEGIN\n +UPDATE accounts +<-- injected fault: PAUSED before this\n2. [^\n]* to process B.\n +SELECT inbox\n +BEGIN\n` +
+				` +UPDATE accounts\n +INSERT inbox\n +COMMIT\n +Process B returns nil.\n3. Process A goes on.\n +UPDATE accounts\n +INSERT inbox\n`,
 		},
 		{
 			name: "a replica waits for a row lock", service: service{handle: checkThenCredit}, only: "duplicate race at COMMIT",
 			fails: []string{"duplicate race: accounts.cents too high"},
-			says:  `B +UPDATE accounts +<-- waits for a lock\n +A +COMMIT\n`,
+			says:  `UPDATE accounts +<-- waits for a lock\n3. Process A goes on.\n +COMMIT\n`,
 		},
 		{name: "a locking read", service: service{handle: readThenWrite(forUpdate)}, messages: 2, only: "race"},
 		{name: "a replica polls for a lock", service: service{handle: readThenWrite(skipLocked)}, messages: 2, only: "messages 1 and 2"},
@@ -148,8 +148,8 @@ func TestRaces(t *testing.T) {
 		},
 		{name: "a lost update is accepted", service: service{handle: readThenWrite(noLock)}, messages: 2, only: "race", accept: []string{"race"}},
 		{
-			// Message 2 answers the event that message 1 publishes, so it cannot come first.
-			name: "a reply does not race with its request", messages: 2, only: "messages 2 and 1",
+			// Only the user knows whether message 2 is a reply to what message 1 publishes.
+			name: "a message needs its predecessor", messages: 2, only: "messages 2 and 1",
 			service: service{handle: func(a *app, e event) error {
 				if e.Version == 1 {
 					return storeEvent(a, e)
@@ -161,7 +161,7 @@ func TestRaces(t *testing.T) {
 				_, err = a.db.update("accounts", func(r row) bool { return r.Cents > 0 }, func(r *row) { r.Version = 1 + len(requests) })
 				return err
 			}},
-			says: "tolerated a race in which message 2 comes first",
+			fails: []string{"race: accounts.version too low"},
 		},
 		{
 			name: "two programs check before the transaction", service: consumer(settleAfter(time.Second, checkThenCredit)), only: "duplicate race",
@@ -232,10 +232,10 @@ func TestOrder(t *testing.T) {
 		{name: "an early message waits for a late one", service: service{handle: inSequence(errTooEarly)}, method: plan.Late, messages: 3},
 		{
 			name: "an early message is dropped", service: service{handle: inSequence(nil)}, method: plan.AnyOrder, messages: 2, only: "order",
-			fails: []string{"order: accounts.status, accounts.version too low"},
+			fails: []string{"order: accounts.status + accounts.version too low"},
 		},
-		{name: "a late message is only recorded", service: service{handle: announcing(true)}, method: plan.Late, messages: 2, only: "late"},
-		{name: "a late message is published", service: service{handle: announcing(false)}, method: plan.Late, messages: 2, only: "late", fails: []string{"late: extra publish:credited"}},
+		{name: "a late message is only recorded", service: service{handle: announcing(true)}, method: plan.Late, messages: 2, only: "late", fails: []string{"late: extra inbox"}},
+		{name: "a late message is published", service: service{handle: announcing(false)}, method: plan.Late, messages: 2, only: "late", accept: []string{"late: extra inbox"}, fails: []string{"late: extra publish:credited"}},
 		{
 			name: "only one state is final", method: plan.Late, messages: 2, only: "late",
 			service: service{handle: func(a *app, e event) error {

@@ -97,6 +97,19 @@ type run struct {
 	hasCrossed bool
 	// hasRelayed is true once the outbox relay of an in-process test has sent or changed anything.
 	hasRelayed bool
+	// hasExitedEarly is true if the run has ended because its program exited before any fault.
+	hasExitedEarly bool
+	// hasPublishedIgnored is true once the service has published to a topic that the test ignores.
+	hasPublishedIgnored bool
+	// deleted has a key for each delete that has succeeded, with the number of rows or keys that it
+	// has removed.
+	deleted map[deletion]int
+	// unconfirmed lists the topics to which a client was publishing when a fault withheld the
+	// broker's confirmation; see [judge.Tolerance.Unconfirmed].
+	unconfirmed []string
+	// sendDelay is the longest time so far from the delivery of a message to a publish or an HTTP
+	// write of its handler.
+	sendDelay time.Duration
 	// clock records when the run began and how far its stored timestamps were shifted, so that
 	// times in snapshots of different runs can be compared.
 	clock state.Clock
@@ -203,6 +216,7 @@ func (t *Test) newRun(from *template) (*run, error) {
 	r.open = map[serverKey]op.Server{}
 	r.states = map[string]*sharedState{}
 	r.deduplicated = map[[2]string]bool{}
+	r.deleted = map[deletion]int{}
 	r.changed.L = &r.mu
 	r.watch = idle.Watch{Profile: new(idle.Profile), Faults: &r.faults}
 	r.clock = state.Clock{Epoch: t.pool.epoch, Began: time.Now()}
@@ -333,7 +347,7 @@ func (r *run) spawn(resumed *work, isStandby bool) (*Process, error) {
 		r.spawned++
 		if resumed != nil {
 			p.work, p.Work = resumed, resumed.Work
-			r.trace.Event(p.name, "starts", "")
+			r.trace.Begins(p.name, "starts", "")
 		}
 	})
 	r.pool.starting.lock()

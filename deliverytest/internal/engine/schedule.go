@@ -68,9 +68,9 @@ func (m chanMutex) unlock() { <-m }
 // once returns a function that calls f on its first call, and returns the result of that call ever
 // after. It is like [sync.OnceValue], but concurrent callers wait for a [chanMutex], so that the
 // fake clock of the engine's tests can advance meanwhile.
-func once(f func() *execution) func() *execution {
+func once(f func() []*execution) func() []*execution {
 	mu, get := newChanMutex(), sync.OnceValue(f)
-	return func() *execution {
+	return func() []*execution {
 		mu.lock()
 		defer mu.unlock()
 		return get()
@@ -87,7 +87,7 @@ type schedule struct {
 	oneRun chanMutex
 	// executions holds a function for each scenario. The first call of the function executes the
 	// scenario, and each call returns that result.
-	executions map[*plan.Scenario]func() *execution
+	executions map[*plan.Scenario]func() []*execution
 	// workers counts the goroutines that execute scenarios before their outcomes are asked for.
 	workers sync.WaitGroup
 	// isDone is set when the test is closed. The workers then begin no further scenario.
@@ -140,12 +140,12 @@ func (t *Test) withRun(from *template, share int, execute func(*run) error) (*ru
 // parallel, the long scenarios first. If [Spec.IsPartial] is set, it starts no goroutines, and each
 // scenario is executed when its outcome is asked for.
 func (t *Test) executeAhead(scenarios []*plan.Scenario) {
-	t.executions = map[*plan.Scenario]func() *execution{}
-	queue := make(chan func() *execution, len(scenarios))
+	t.executions = map[*plan.Scenario]func() []*execution{}
+	queue := make(chan func() []*execution, len(scenarios))
 	for _, isLong := range []bool{true, false} {
 		for _, scenario := range scenarios {
 			if scenario.IsLong == isLong {
-				t.executions[scenario] = once(func() *execution { return t.execute(scenario, t.share) })
+				t.executions[scenario] = once(func() []*execution { return t.execute(scenario, t.share) })
 				queue <- t.executions[scenario]
 			}
 		}
@@ -168,5 +168,5 @@ func (t *Test) executeAhead(scenarios []*plan.Scenario) {
 // slots for parallel runs, so that no other run of the test binary slows the scenario down.
 func (t *Test) executeAlone(scenario *plan.Scenario) *execution {
 	t.workers.Wait()
-	return t.execute(scenario, capacity)
+	return t.executeOnce(scenario, capacity)
 }

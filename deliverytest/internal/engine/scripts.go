@@ -35,17 +35,15 @@ var scripts = [...]func(r *run, messages []int) ([]state.Snapshot, error){
 }
 
 // replay delivers the messages whose index is at least from and less than to, in order, as the
-// fault-free run did. It leaves their operations out of the trace.
-func (r *run) replay(from, to int) error {
-	r.locked(func() {
-		r.watch.Mode = idle.Replay
-		r.trace.IsBrief = true
-	})
+// fault-free run did. The trace shows the operations only for the messages whose index is in shown.
+func (r *run) replay(from, to int, shown ...int) error {
+	r.locked(func() { r.watch.Mode = idle.Replay })
 	defer r.locked(func() {
 		r.watch.Mode = idle.WithFault
 		r.trace.IsBrief = false
 	})
 	for i := from; i < to; i++ {
+		r.locked(func() { r.trace.IsBrief = !slices.Contains(shown, i) })
 		if err := r.deliver(r.system.awaited(r.faultFree.after(i)), i); err != nil {
 			return err
 		}
@@ -135,9 +133,10 @@ func (r *run) attempt(i int) (handlerErr, err error) {
 // messages[0] again. The duplicate must change nothing.
 func (r *run) duplicate(messages []int) ([]state.Snapshot, error) {
 	i, last := messages[0], messages[1]
-	if err := r.replay(0, last+1); err != nil {
+	if err := r.replay(0, last+1, i); err != nil {
 		return nil, err
 	}
+	r.locked(func() { r.trace.IsDuplicateNext = true })
 	return r.faultFree.after(last), r.deliver(r.faultFree.after(last), i)
 }
 

@@ -48,7 +48,7 @@ func (r *run) buildBacklog(messages []int, isMalformed bool) (*work, error) {
 		// Send SIGTERM instead of just killing the process, to expose a program that deletes its
 		// subscription at the broker during an orderly shutdown.
 		r.locked(func() {
-			r.trace.Event(p.name, "gets SIGTERM while it is idle", "")
+			r.trace.Begins(p.name, "gets SIGTERM while it is idle", "")
 			p.terminate()
 		})
 		closesWithin(p.ctx.Done(), r.watch.Timeout/4)
@@ -68,7 +68,7 @@ func (r *run) buildBacklog(messages []int, isMalformed bool) (*work, error) {
 		if _, err := d.Try(d.Body); err != nil {
 			return nil, r.giveUp(judge.Misuse, err.Error())
 		}
-		r.locked(func() { r.trace.Event(judge.Nobody, "this waits in the broker: "+state.Short(d.Body), "") })
+		r.locked(func() { r.trace.Begins(judge.Nobody, "this waits in the broker: "+state.Short(d.Body), "") })
 	}
 	r.locked(func() {
 		w.isGiven = true
@@ -310,7 +310,7 @@ func (r *run) afterChange(i int, change func(*link) (string, error)) ([]state.Sn
 		if err != nil {
 			return nil, r.giveUp(judge.Misuse, fmt.Sprintf("injecting a fault into %s: %v", l.backend.Name, err))
 		} else if text != "" {
-			r.locked(func() { r.trace.Event(judge.Nobody, text, r.faults.Last().Kind.Remark) })
+			r.locked(func() { r.trace.Begins(judge.Nobody, text, r.faults.Last().Kind.Remark) })
 		}
 	}
 	want := r.faultFree.after(i)

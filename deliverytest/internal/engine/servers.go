@@ -243,7 +243,7 @@ func (r *run) shiftTimes(by time.Duration) error {
 		r.clock.Shifts = append(slices.Clip(r.clock.Shifts), by)
 		if r.system.mayLease() {
 			length := map[time.Duration]string{anHour: "an hour", aDay: "a day"}[by]
-			r.trace.Event(judge.Nobody, length+" passes, so that stored leases and backoffs end", "")
+			r.trace.Begins(judge.Nobody, length+" passes, so that stored leases and backoffs end", "")
 		}
 	})
 	fixed := r.placeholders.FixedTimes(time.Now().Add(-2 * aDay))
@@ -259,7 +259,7 @@ func (r *run) mayHoldLongLease(differences []state.Difference) bool {
 	defer r.mu.Unlock()
 	return r.faults.Last().IsInRelay && !slices.Contains(r.clock.Shifts, aDay) &&
 		slices.ContainsFunc(differences, func(d state.Difference) bool {
-			return d.Kind != state.Missing && r.relay.Uses(d.Source, "")
+			return d.Kind != state.Missing && r.relay.Uses(d.Source)
 		})
 }
 
@@ -345,13 +345,11 @@ func (r *run) tolerance() *judge.Tolerance {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return &judge.Tolerance{
-		Faults:              r.faults.Clone(),
-		Relay:               r.relay,
-		FaultFree:           r.faultFree.snapshots,
-		Ignored:             slices.Concat(r.Ignore, r.DeadLetters),
-		HasDeadLetter:       r.deadLetters > 0,
-		HasShiftedTimes:     len(r.clock.Shifts) > 0,
-		HasLostConfirmation: slices.ContainsFunc(r.processes, func(p *Process) bool { return p.lostConfirmation }),
+		Faults:      r.faults.Clone(),
+		Relay:       r.relay,
+		Ignored:     r.Ignore,
+		DeadLetters: r.DeadLetters,
+		Unconfirmed: r.unconfirmed,
 	}
 }
 

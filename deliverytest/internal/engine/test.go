@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/deliverylint/deliverylint/deliverytest/internal/judge"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/plan"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
@@ -26,8 +27,11 @@ type Spec struct {
 	// Start starts one process of the service, and returns the handler that gives the process a
 	// message. It is called in each run, and again after each crash.
 	Start func(*Process) (Handler, error)
-	// Messages holds the text of each message, in the order in which the messages happened.
+	// Messages holds the values of each message as text, in the order in which the messages
+	// happened; see [state.Describe].
 	Messages []string
+	// Shown holds each message as a trace shows it; see [state.Show].
+	Shown []string
 	// Ignore holds patterns for the tables, columns, topics and HTTP calls that no comparison looks
 	// at.
 	Ignore []string
@@ -70,7 +74,7 @@ type Spec struct {
 func (s *Spec) Ignores(source, field string) bool { return state.Patterns(s.Ignore)(source, field) }
 
 // A Test makes all runs for one test of a service, which a [Spec] describes. The caller calls
-// Explore, then Outcome for each scenario, then Finish, and at last Close. Only one goroutine may
+// Explore, then Outcomes for each scenario, then Finish, and at last Close. Only one goroutine may
 // use a Test.
 type Test struct {
 	// Spec holds the user's functions, messages and options.
@@ -113,12 +117,9 @@ type Test struct {
 	// otherOrders caches the results of [Test.finalStateOf]: the final state for each other order
 	// of the messages that was tried.
 	otherOrders map[string][]state.Snapshot
-	// isOrdered is true for each topic for which [Test.reordered] has already checked whether the
-	// service publishes in a fixed order.
-	isOrdered map[string]bool
-	// inboxes returns the tables with which the service deduplicates messages. Its first call makes
-	// a run to find them.
-	inboxes func() []string
+	// addedByRestart returns the result of [Test.restartBetweenMessages]. Only its first call makes
+	// a run.
+	addedByRestart func() []state.Difference
 	// isRelayIdle is true if an in-process test has an outbox relay, and the relay has done nothing
 	// in any run so far.
 	isRelayIdle bool
@@ -138,10 +139,9 @@ func newTest(spec *Spec, m machine, p *pool) *Test {
 		pool:        p,
 		outdated:    new(atomic.Pointer[run]),
 		otherOrders: map[string][]state.Snapshot{},
-		isOrdered:   map[string]bool{},
 	}
 	t.share = capacity / functionRuns
-	t.inboxes = sync.OnceValue(t.findInboxes)
+	t.addedByRestart = sync.OnceValue(t.restartBetweenMessages)
 	t.oneRun = newChanMutex()
 	return t
 }
@@ -169,6 +169,7 @@ const maxScenarios = 3000
 // scenarios from that run, starts to execute them, and returns them with notes for the test's log.
 func (t *Test) planScenarios(makeFaultFreeRun func() error) (scenarios []*plan.Scenario, notes []string, err error) {
 	t.placeholders = state.NewPlaceholders(t.template.rows, strings.Join(t.Messages, "\n"))
+	t.placeholders.UniqueKeys = t.template.uniqueKeys
 	t.faultFreeRun = faultFreeRun{}
 	if err := makeFaultFreeRun(); err != nil {
 		return nil, nil, err
@@ -182,6 +183,20 @@ func (t *Test) planScenarios(makeFaultFreeRun func() error) (scenarios []*plan.S
 	t.OnPlan(len(scenarios))
 	t.executeAhead(scenarios)
 	return scenarios, append(notes, t.unusedSubscriptions), nil
+}
+
+// NewJudge returns a judge for the scenarios that [Test.Explore] has returned. accepted holds the
+// test's calls of Accept, and locate finds the source line of an operation or is nil.
+func (t *Test) NewJudge(accepted []judge.Acceptance, locate func(text string) string) *judge.Judge {
+	return &judge.Judge{
+		Method:         t.Method,
+		Accepted:       accepted,
+		AcksEarly:      t.AcksEarly,
+		FaultFree:      t.FinalState().Without(t.Ignores),
+		Locate:         locate,
+		Repeat:         t.Repeat,
+		AddedByRestart: t.addedByRestart,
+	}
 }
 
 // FinalState returns the state of the first fault-free run after the last message.

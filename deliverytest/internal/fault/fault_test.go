@@ -38,9 +38,10 @@ func newState(attempts int, faults ...Fault) *State {
 // "redelivery". Users store these names in calls of Accept, so they must not change.
 func TestNames(t *testing.T) {
 	const (
-		anyFault   = "crash, failure, outage, deadlock, rate limit, lost answer"
-		redelivery = anyFault + ", duplicate, late duplicate, overtaking, duplicate race"
-		all        = "crash, no confirmation, failure, outage, deadlock, late answer, rate limit, lost answer, " +
+		anyFault   = "crash, failure, outage, deadlock, late answer, rate limit, lost answer"
+		redelivery = anyFault + ", duplicate, late duplicate, overtaking, duplicate race, expired lock, " +
+			"backlog, unreadable message, shutdown, cut connection, rebalance"
+		all = "crash, no confirmation, failure, outage, deadlock, late answer, rate limit, lost answer, " +
 			"broker restart, no queue, " +
 			"duplicate, late duplicate, order, late, overtaking, duplicate race, race, two relays, expired lock, " +
 			"backlog, unreadable message, shutdown, first start, cut connection, rebalance"

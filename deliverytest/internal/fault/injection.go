@@ -79,6 +79,8 @@ type Injection struct {
 	// isAcknowledged is true if a handler has acknowledged its message after the fault, without
 	// repeating the statement or call that the fault has hit.
 	isAcknowledged bool
+	// isSkipped is true if the run has gone on without the fault; see [State.Skip].
+	isSkipped bool
 	// isSessionLost is true if an outage has ended a session of the database.
 	isSessionLost bool
 }

@@ -17,10 +17,9 @@ type Kind struct {
 	// Class is the group of faults, "fault" or "redelivery", by whose name a test can tolerate the
 	// failures of this kind in a call of Service.Accept.
 	Class Class
-	// Repeats lists other kinds of fault that can expose the same bugs as this kind. If a test
-	// tolerates a wrong result under a listed kind, with Service.Accept, then the same wrong result
-	// is tolerated under this kind.
-	Repeats []*Kind
+	// Fix is the usual fix for a bug that this kind of fault shows. It is zero for the class
+	// [AnyFault], in which the fix depends on where the fault has hit and on what has gone wrong.
+	Fix Fix
 
 	// Fits reports whether this fault applies to a statement, publish or other call of the service,
 	// so that a scenario injects it there. It is nil for a kind that is not tried at each call.
@@ -48,17 +47,20 @@ type Kind struct {
 	// SlowsStart is true if the statements that the program under test makes as it starts, apart
 	// from migrations, are held back, so that an HTTP request arrives before they are done.
 	SlowsStart bool
-	// AddsMessage is true if the service gets a message that the fault-free run lacks.
-	// The rows and publishes that such a message adds are tolerated.
-	AddsMessage bool
 	// IsPlainDuplicate is true if a message simply comes twice, while nothing fails. A wrong
 	// result of such a scenario shows that the handler is not idempotent.
 	IsPlainDuplicate bool
-	// RacesHandlers is true if the handlers of two replicas run at once.
-	RacesHandlers bool
 	// IsAcceptedByName is true if a test can tolerate every failure under this kind of fault by
 	// passing just the kind's name to Service.Accept, as in Accept("race", reason).
 	IsAcceptedByName bool
+}
+
+// A Fix is the usual way to repair a kind of bug, with which the report of a failure ends.
+type Fix struct {
+	// Text completes the sentence "The usual fix is to ...".
+	Text string
+	// Rule is the linter's rule whose page explains the fix, such as "missinginbox", or "".
+	Rule string
 }
 
 // A Class is a group of kinds of fault whose failures a test can tolerate together, by passing one

@@ -123,7 +123,14 @@ func (s *State) Begin() { s.next().Phase = Active }
 func (s *State) Skip() {
 	if f := s.next(); f != nil {
 		f.Phase = Over
+		f.isSkipped = true
 	}
+}
+
+// LacksOperation reports whether the run has gone without a fault so far, because the service has
+// not made the statement or call at which the fault is planned.
+func (s *State) LacksOperation() bool {
+	return s.has(func(f *Injection) bool { return f.isSkipped || f.Phase == Pending && !f.Operation.IsZero() })
 }
 
 // HangsForNextMessage reports whether a fault has hit a statement or call that must now hang until

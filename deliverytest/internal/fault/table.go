@@ -12,6 +12,18 @@ var Table = []*Kind{
 	Pause, Hold, Delay,
 }
 
+// These fixes are shared by several kinds of fault.
+var (
+	// deduplicate is the fix for a message that is applied twice.
+	deduplicate = Fix{"make the handler idempotent", "missinginbox"}
+	// guard is the fix for an old message that overwrites newer state.
+	guard = Fix{"store a version, and to skip a message that is older than the row", "assignstate"}
+	// lock is the fix for two handlers that both act on what they have read.
+	lock = Fix{"check and write in one statement, or under a lock or a unique key", "checkthenact"}
+	// confirm is the fix for a message that the broker loses without an error.
+	confirm = Fix{"wait until the broker confirms that it has stored the message durably", "publishunconfirmed"}
+)
+
 // These faults are tried at each operation of the service (a statement, publish or other call) for
 // which their [Kind.Fits] reports true.
 var (
@@ -22,7 +34,7 @@ var (
 	}
 	// NoConfirmation loses a publish for which the client has asked for no confirmation.
 	NoConfirmation = &Kind{
-		Name: "no confirmation", Fits: lacksResponse, When: "%[1]s does not reach %[2]s",
+		Name: "no confirmation", Fix: confirm, Fits: lacksResponse, When: "%[1]s does not reach %[2]s",
 		Effect: Effect{Before: op.Lose, Remark: "is LOST; the publisher has asked for no confirmation"},
 	}
 	// Failure makes a statement, publish or other call fail once.
@@ -45,9 +57,8 @@ var (
 	// AmbiguousFailure lets a call such as a COMMIT take effect, but gives its caller an error.
 	// That is like a crash after the call, in a process that lives on without its connection.
 	AmbiguousFailure = &Kind{
-		Name: "late answer", Fits: takesEffect, When: "%[1]s takes effect, but its caller gets an error",
+		Name: "late answer", Class: AnyFault, Fits: takesEffect, When: "%[1]s takes effect, but its caller gets an error",
 		Effect:   Effect{After: op.Fail, Remark: "TAKES EFFECT, but its response is lost"},
-		Repeats:  []*Kind{Crash, Failure, CutConnection},
 		MayStall: true,
 	}
 	// RateLimit rejects an HTTP request once with the status 429.
@@ -62,13 +73,14 @@ var (
 	}
 	// BrokerRestart loses a publish that the broker has confirmed, but has kept only in memory.
 	BrokerRestart = &Kind{
-		Name: "broker restart", Fits: isTransient, When: "%[2]s restarts just after %[1]s",
+		Name: "broker restart", Fix: confirm, Fits: isTransient, When: "%[2]s restarts just after %[1]s",
 		Effect: Effect{Before: op.Lose, Remark: "is confirmed, but LOST before the broker has stored it"},
 	}
 	// NoQueue makes the broker route a published message to no queue, as if the service that
 	// consumes it had not bound its queue yet.
 	NoQueue = &Kind{
 		Name: "no queue", Fits: needsForeignQueue, When: "the consumer's queue is not bound yet at %[1]s",
+		Fix:    Fix{"make the broker return a message that no queue takes, and to treat that as an error", "publishunconfirmed"},
 		Effect: Effect{Before: op.Misroute, Remark: "NO QUEUE takes this"},
 	}
 )
@@ -76,58 +88,77 @@ var (
 // These faults deliver messages a second time, or in another order.
 var (
 	// Duplicate delivers a message again right after it was acknowledged.
-	Duplicate = &Kind{Name: "duplicate", Class: Redelivery, IsPlainDuplicate: true}
+	Duplicate = &Kind{Name: "duplicate", Class: Redelivery, Fix: deduplicate, IsPlainDuplicate: true}
 	// LateDuplicate delivers a message again after all later messages.
-	LateDuplicate = &Kind{Name: "late duplicate", Class: Redelivery}
+	LateDuplicate = &Kind{Name: "late duplicate", Class: Redelivery, Fix: guard}
 	// Order delivers the messages in another order.
-	Order = &Kind{Name: "order"}
+	Order = &Kind{Name: "order", Fix: guard}
 	// Late delivers a message after a newer message. The stale message should then change nothing.
-	Late = &Kind{Name: "late"}
+	Late = &Kind{Name: "late", Fix: guard}
 	// Overtaking gives a program its next message while a statement or call for the previous
 	// message hangs.
-	Overtaking = &Kind{Name: "overtaking", Class: Redelivery}
+	Overtaking = &Kind{Name: "overtaking", Class: Redelivery, Fix: Fix{
+		"acknowledge a message, or mark an outbox row, only when that very message or row is done", "earlyack",
+	}}
 )
 
 // These faults run two replicas of the service at the same time.
 var (
 	// DuplicateRace gives the same message to two replicas.
-	DuplicateRace = &Kind{Name: "duplicate race", Class: Redelivery, RacesHandlers: true}
+	DuplicateRace = &Kind{Name: "duplicate race", Class: Redelivery, Fix: lock}
 	// Race gives two different messages to two replicas.
-	Race = &Kind{Name: "race", RacesHandlers: true, IsAcceptedByName: true}
+	Race = &Kind{Name: "race", Fix: lock, IsAcceptedByName: true}
 	// TwoRelays lets the outbox relays of two replicas read the same rows.
-	TwoRelays = &Kind{Name: "two relays"}
+	TwoRelays = &Kind{Name: "two relays", Fix: Fix{"let a relay lock the rows that it sends", "outboxrelay"}}
 	// ExpiredLock pauses a replica as [Pause] does, and deletes a lock that the replica holds.
-	ExpiredLock = &Kind{Name: "expired lock", Effect: Effect{
-		Then:   Yield,
-		Remark: "PAUSED before this, and its lock is DELETED by a third replica, which had stalled until its own had expired",
-	}}
+	ExpiredLock = &Kind{
+		Name: "expired lock", Class: Redelivery,
+		Fix: Fix{Text: "store a token in the lock, and to release the lock by a script that compares the token"},
+		Effect: Effect{
+			Then:   Yield,
+			Remark: "PAUSED before this, and its lock is DELETED by a third replica, which had stalled until its own had expired",
+		},
+	}
 )
 
 // These faults are events of production: a program starts or stops, or its broker changes.
 var (
 	// Backlog starts a program while several messages wait, and makes its first statement or call
 	// slow.
-	Backlog = &Kind{Name: "backlog", Effect: Effect{Hang: ForOnePeriod, Remark: "is SLOW"}}
+	Backlog = &Kind{
+		Name: "backlog", Class: Redelivery, Effect: Effect{Hang: ForOnePeriod, Remark: "is SLOW"},
+		Fix: Fix{Text: "keep messages apart that are handled at once or in one batch, including duplicates"},
+	}
 	// MalformedMessage puts a message that cannot be decoded in front of a valid message.
-	MalformedMessage = &Kind{Name: "unreadable message", Repeats: []*Kind{Duplicate}, MayStall: true, AddsMessage: true}
+	MalformedMessage = &Kind{
+		Name: "unreadable message", Class: Redelivery, MayStall: true,
+		Fix: Fix{"drop a message that cannot be decoded, or to keep it as a dead letter", "poisonretry"},
+	}
 	// Shutdown sends SIGTERM to a program while one of its statements or calls hangs.
-	Shutdown = &Kind{Name: "shutdown", Effect: Effect{
-		Hang: ForOnePeriod, Then: Terminate, Remark: "HANGS for a while, and the process gets SIGTERM",
-	}}
+	Shutdown = &Kind{
+		Name: "shutdown", Class: Redelivery,
+		Effect: Effect{Hang: ForOnePeriod, Then: Terminate, Remark: "HANGS for a while, and the process gets SIGTERM"},
+		Fix:    Fix{"finish the work in hand after SIGTERM, or to leave its message unacknowledged", "earlyack"},
+	}
 	// FirstStart sends a request to the program under test while the program is still setting up a
 	// new database.
-	FirstStart = &Kind{Name: "first start", Effect: Effect{Remark: "is SLOW, and the port is open"}, SlowsStart: true}
+	FirstStart = &Kind{
+		Name: "first start", Effect: Effect{Remark: "is SLOW, and the port is open"}, SlowsStart: true,
+		Fix: Fix{Text: "open the port only when the start has finished"},
+	}
 	// CutConnection restarts the broker while the program is idle, which cuts the program's
 	// connections. The test does not control whether the program connects again before its next
 	// publish.
 	CutConnection = &Kind{
-		Name: "cut connection", Effect: Effect{Remark: "the connections are CUT"},
-		Repeats: []*Kind{Failure, NoConfirmation, Crash}, MayStall: true, IsNoticedLate: true,
+		Name: "cut connection", Class: Redelivery, Effect: Effect{Remark: "the connections are CUT"},
+		MayStall: true, IsNoticedLate: true,
+		Fix: Fix{Text: "connect again or exit when the connection is lost, and to repeat each publish that has failed"},
 	}
 	// Rebalance tells the consumer group of an idle program to rebalance.
 	Rebalance = &Kind{
-		Name: "rebalance", Effect: Effect{Remark: "REBALANCE"},
-		Repeats: []*Kind{Duplicate}, MayStall: true, IsNoticedLate: true,
+		Name: "rebalance", Class: Redelivery, Effect: Effect{Remark: "REBALANCE"},
+		MayStall: true, IsNoticedLate: true,
+		Fix: Fix{Text: "consume in a loop, so that the program joins its group again"},
 	}
 )
 

@@ -188,13 +188,9 @@ func (p *Profile) has(is func(usage) bool) bool {
 // program's outbox relay has found work.
 func (p *Profile) IsRelay(shape string) bool { return p.shapes[shape].isRelay() }
 
-// ReadsOutbox reports whether a background loop of the program queries a table that is named like
-// an outbox, whether or not the loop has ever found work there.
-func (p *Profile) ReadsOutbox() bool { return p.has(usage.readsOutbox) }
-
 // MayRelay reports whether the program has an outbox relay that has found work, or a background
 // loop that reads an outbox table and so may be a relay.
-func (p *Profile) MayRelay() bool { return p.has(usage.isRelay) || p.ReadsOutbox() }
+func (p *Profile) MayRelay() bool { return p.has(usage.isRelay) || p.has(usage.readsOutbox) }
 
 // HasStart reports whether the program has a statement that it makes only as it starts, such as a
 // migration.

@@ -49,6 +49,9 @@ type Tracker struct {
 	// Acknowledged is the value that Events had when the brokers last confirmed that the process
 	// had acknowledged all of its messages.
 	Acknowledged int
+	// HasFoundLeftovers is true once a background query has found rows, although it has never found
+	// any in the fault-free run. That is the sign of a relay that only sends what a fault has left.
+	HasFoundLeftovers bool
 
 	// watch is the state that all processes of the run share, including what is known about the
 	// program's background queries.
@@ -251,6 +254,8 @@ func (t *Tracker) Receives(req Request, response op.Response, now time.Time) (ha
 		current := t.roundOf(req.Shape)
 		current.empty++
 		t.rounds[req.Shape] = current
+	case u.behavior == constant && u.idleResponse != nil && response.Rows > u.idleResponse.Rows:
+		t.HasFoundLeftovers = true
 	case u.mayFindWork() && u.showsWork(response) && t.Work != nil:
 		// The relay's poll has found work.
 		tx.hasClaim = true

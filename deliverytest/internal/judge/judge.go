@@ -1,6 +1,11 @@
 // Package judge decides whether the outcome of a scenario passes or fails, taking the test's calls
-// of Service.Accept, which tolerate known failures, into account. It groups the failures of a test
-// by their causes, and writes their reports.
+// of Service.Accept, which tolerate known failures, into account. It groups the failed scenarios of
+// a test, and writes their reports.
+//
+// Two scenarios share a report only if they have exactly the same wrong results, and their faults
+// are of the same family; see [Judge.familyOf]. The call of Service.Accept that a report suggests
+// names those results as one set. A name such as "attempts" may choose the advice in a report, but
+// never its verdict.
 //
 // In this package, "program" means the service of an end-to-end test, which runs as a separate
 // process.
@@ -13,25 +18,10 @@ import (
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/fault"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/plan"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
-// This file decides whether each scenario passes, and keeps what the reports at the end of a test
-// need.
-
-// An Acceptance is one call of Accept, with which a test tolerates a known failure.
-type Acceptance struct {
-	// What is the first argument of Accept, which names the tolerated failure, such as
-	// "crash: missing orders".
-	What string
-	// Reason is the user's explanation of why the failure is tolerated.
-	Reason string
-	// At is the file and line of the call of Accept, such as "orders_test.go:42".
-	At string
-}
-
-// Placeholder stands for the reason in the call of Service.Accept that a report suggests for
-// tolerating a failure. The user must replace it with a real reason.
-const Placeholder = "REASON"
+// This file decides whether each scenario passes, and groups the scenarios that have failed.
 
 // A Judge decides which scenarios of one test pass, and remembers the failed scenarios for the
 // final reports.
@@ -43,153 +33,236 @@ type Judge struct {
 	// AcksEarly is true if the program acknowledges a message before it has finished the work, or
 	// not at all.
 	AcksEarly bool
+	// FaultFree is the final state of the fault-free run.
+	FaultFree state.Snapshot
 	// Locate returns the position in the service's source, such as "orders.go:42", of the statement
 	// or publish with the given text, or "" if the position is unknown. Locate may be nil.
 	Locate func(text string) string
+	// Repeat runs each of the given scenarios once more, and returns their outcomes in the same
+	// order. A scenario may occur several times.
+	Repeat func([]*plan.Scenario) []*Outcome
+	// AddedByRestart returns the messages and HTTP calls that the service sends if it is merely
+	// restarted between the test's messages, and that the fault-free run lacks.
+	AddedByRestart func() []state.Difference
 
-	// used holds the first argument of each call of Service.Accept that has tolerated a failure of
-	// some scenario, so that unneeded calls can be reported.
-	used []string
+	// judged counts the scenarios that have been judged so far.
+	judged int
+	// used holds each call of Service.Accept that has tolerated a failure of some scenario, so that
+	// unneeded calls can be reported.
+	used []Acceptance
 	// tolerated describes the differences in final states that [Tolerance] has found harmless by
 	// itself, such as a relay's duplicate with the same ID, each with its reason.
 	tolerated []string
-	// withoutFault holds the names of the scenarios that ran without their fault, because the
-	// service never made the statement or call at which the fault was to be injected.
-	withoutFault []string
-	// failed holds the scenarios that have failed so far, in the order in which they were judged.
+	// skipped holds the names of the scenarios that have shown nothing wrong, but have not reached
+	// their fault.
+	skipped []string
+	// failed holds the failures so far, in the order in which their scenarios were judged.
 	failed []*failure
-	// hidden holds the wrong results of the scenarios that a call of Service.Accept tolerates
-	// whatever their result is, as Accept("crash at COMMIT", reason) does.
-	hidden []hiddenResult
 }
 
-// A hiddenResult is a wrong result of a scenario that the test tolerates as a whole, as with
-// Accept("crash at COMMIT", reason). That call of Accept also tolerates the same wrong result in
-// each later scenario that lists the first scenario's kind of fault in
-// [plan.Scenario.RepeatedKinds]. For example, a restart can cause the same wrong results as a
-// crash.
-type hiddenResult struct {
-	// what is the first argument of the call of Service.Accept that tolerates the scenario, such as
-	// "crash at COMMIT".
-	what string
-	// kind is the kind of fault, such as a crash, of the scenario whose failure the test tolerates.
-	kind *fault.Kind
-	// wrongResult is the name of the wrong result, such as "missing orders".
-	wrongResult string
-}
-
-// A failure is a scenario that has ended with wrong results which the test does not tolerate with
-// Service.Accept.
+// A failure is a run of a scenario that has ended with wrong results which the test does not
+// tolerate with Service.Accept. A result that stands alone, such as a wrong order, is a failure by
+// itself.
 type failure struct {
 	// Scenario says which messages the failed run has delivered, and which faults it has injected.
 	*plan.Scenario
 	// Outcome holds the differences or the error, and the trace, of the run that has failed.
 	*Outcome
-	// wrongResults lists the scenario's wrong results, such as a missing row, that the test does
-	// not tolerate with Service.Accept.
-	wrongResults []wrongResult
+	// results lists the wrong results, such as a missing row. It is never empty.
+	results []wrongResult
+	// tries holds the outcomes of all runs of the scenario so far, including the failed run.
+	tries []*Outcome
 	// pattern is the value for go test's -run flag that repeats only this scenario.
 	pattern string
 }
 
+// A Status says how a scenario has ended.
+type Status int
+
+const (
+	// Passed means that the scenario has met its fault, and has no wrong result that the test does
+	// not tolerate.
+	Passed Status = iota
+	// Skipped means that the scenario has shown nothing wrong, but has not reached its fault.
+	Skipped
+	// Failed means that the scenario has a wrong result, which [Judge.Reports] describes.
+	Failed
+	// Aborted means that the test's setup or its machine has ended the scenario, so that further
+	// scenarios would fail in the same way.
+	Aborted
+)
+
 // A Verdict says whether a scenario passes, and holds the text that the scenario's subtest prints.
 type Verdict struct {
-	// Accepted has a line to log for each call of Service.Accept that has tolerated a wrong result
-	// of the scenario.
-	Accepted []string
-	// Failure briefly describes what went wrong, and is empty if the scenario passes. The full
-	// report with the trace comes from [Judge.Causes].
-	Failure string
-	// IsMisuse is true if the failure comes from the test's setup or its machine rather than from
-	// the service, so that further scenarios would fail in the same way.
-	IsMisuse bool
+	// Status says whether the scenario has passed.
+	Status Status
+	// Text says why the scenario was skipped or aborted, or which calls of Service.Accept have let
+	// it pass. It is empty for a failure.
+	Text string
 }
 
-// Decide says whether the scenario s passes, given the differences or the error in o. The scenario
-// passes if it has no wrong results, or if the test's calls of Service.Accept tolerate each wrong
-// result or the whole scenario. Otherwise Decide remembers the failure for [Judge.Causes]. pattern
-// is the value for go test's -run flag that repeats the scenario.
-func (j *Judge) Decide(s *plan.Scenario, o *Outcome, pattern string) (v Verdict) {
-	if o.Err != nil && o.problem() == Misuse {
-		text := fmt.Sprintf("cannot tell what happens if %s: %v.\nWhat happened:\n%s",
-			s.When, o.Err, o.Trace.Located(j.Locate))
-		return Verdict{IsMisuse: true, Failure: text}
+// Decide says whether the scenario s passes, given the outcomes of its runs. The scenario passes if
+// the test's calls of Service.Accept tolerate each wrong result of each run. Otherwise Decide
+// remembers the failure for [Judge.Reports]. pattern is the value for go test's -run flag that
+// repeats the scenario.
+func (j *Judge) Decide(s *plan.Scenario, outcomes []*Outcome, pattern string) Verdict {
+	j.judged++
+	if len(outcomes) == 0 {
+		return Verdict{Skipped, "the service does not try again, so see its " + s.Shorter.Label()}
 	}
-	j.tolerated = addNew(j.tolerated, o.Tolerated...)
-	if o.LacksOperation {
-		j.withoutFault = append(j.withoutFault, s.Name())
+	failedBefore := len(j.failed)
+	fail := func(o *Outcome, results ...wrongResult) {
+		j.failed = append(j.failed, &failure{s, o, results, outcomes, pattern})
 	}
-	// use returns the test's first call of Service.Accept whose first argument satisfies covers,
-	// and records that the call was needed.
-	use := func(covers func(what string) bool) (Acceptance, bool) {
-		i := slices.IndexFunc(j.Accepted, func(a Acceptance) bool { return covers(a.What) })
-		if i < 0 {
-			return Acceptance{}, false
+	var accepted []string
+	for _, o := range outcomes {
+		if o.Err != nil && o.problem() == Misuse {
+			return Verdict{Aborted, fmt.Sprintf("cannot tell what happens if %s: %v.\nWhat happened:\n%s",
+				s.When, o.Err, o.Trace.Located(j.Locate))}
 		}
-		a := j.Accepted[i]
-		j.used = addNew(j.used, a.What)
-		v.Accepted = addNew(v.Accepted, fmt.Sprintf("accepted %s: %s", a.What, a.Reason))
-		return a, true
-	}
-	unaccepted := slices.DeleteFunc(j.wrongResultsOf(s, o), func(w wrongResult) bool {
-		_, ok := use(func(what string) bool {
-			return covers(what, s.Kind, w) || slices.ContainsFunc(s.RepeatedKinds(), func(kind *fault.Kind) bool {
-				return covers(what, kind, w) || slices.Contains(j.hidden, hiddenResult{what, kind, w.name})
-			})
-		})
-		return ok
-	})
-	if len(unaccepted) == 0 {
-		return v
-	}
-	a, ok := use(func(what string) bool { return coversScenario(what, s, o) })
-	if ok {
-		for _, w := range unaccepted {
-			j.hidden = addNew(j.hidden, hiddenResult{a.What, s.Kind, w.name})
+		j.tolerated = addNew(j.tolerated, o.Tolerated...)
+		results, used := j.unaccepted(s, o)
+		j.used = addNew(j.used, used...)
+		for _, a := range used {
+			accepted = addNew(accepted, fmt.Sprintf("accepted %s: %s", a.What, a.Reason))
 		}
-		return v
+		if set := slices.DeleteFunc(slices.Clone(results), wrongResult.standsAlone); len(set) > 0 {
+			fail(o, set...)
+		}
+		for _, w := range results {
+			if w.standsAlone() {
+				fail(o, w)
+			}
+		}
 	}
-	j.failed = append(j.failed, &failure{s, o, unaccepted, pattern})
-	v.Failure = describe(s, unaccepted, 3)
-	return v
+	switch {
+	case len(j.failed) > failedBefore:
+		return Verdict{Status: Failed}
+	case !slices.ContainsFunc(outcomes, func(o *Outcome) bool { return !o.LacksOperation }):
+		j.skipped = append(j.skipped, s.Name())
+		return Verdict{Skipped, "the service does not make the operation at which the fault was to be injected"}
+	}
+	return Verdict{Passed, strings.Join(accepted, "\n")}
 }
 
-// describe returns a text such as "if message 1 comes twice, ..." that lists the wrong results of
-// the scenario s, one on each line. Wrong results beyond the given limit are only counted.
-func describe(s *plan.Scenario, wrongResults []wrongResult, limit int) string {
-	text := "if " + s.When + ", " + wrongResults[0].text
-	if wrongResults[0].isInconclusive() {
-		text = "cannot tell what happens if " + s.When + ": " + wrongResults[0].text
-	}
-	for _, w := range wrongResults[1:min(limit, len(wrongResults))] {
-		text += "\nand " + w.text
-	}
-	if len(wrongResults) > limit {
-		text += fmt.Sprintf("\nand %d more", len(wrongResults)-limit)
-	}
-	return text
+// A group holds the failures that share one report. They have the same wrong results, and their
+// faults are of the same family.
+type group struct {
+	// failure is the failure that the report shows.
+	*failure
+	// family is the family of the group's faults; see [Judge.familyOf].
+	family string
+	// members holds all failures of the group, in the order in which they were judged.
+	members []*failure
 }
 
-// Notes returns lines for the test's log. They list the differences that the library has found
-// harmless by itself, and the scenarios that ran without their fault.
-func (j *Judge) Notes() (notes []string) {
-	if len(j.tolerated) > 0 {
-		notes = append(notes, "tolerated "+strings.Join(j.tolerated, "; "))
+// familyOf returns the family of faults to which the failure f belongs:
+//
+//   - "redelivery", if f's fault delivers a message again, and a plain duplicate has the same wrong
+//     results. A missing inbox thus gets one report, and not one for each kind of fault.
+//   - "fault", for any other crash or error.
+//   - "", for a result that stands alone.
+//   - The name of f's kind of fault, such as "race", in any other case.
+func (j *Judge) familyOf(f *failure) string {
+	isAlikeDuplicate := func(other *failure) bool {
+		return other.Kind.IsPlainDuplicate && slices.Equal(namesOf(other.results), namesOf(f.results))
 	}
-	if len(j.withoutFault) > 0 {
-		notes = append(notes, "in these scenarios the service does not make the operation at which "+
-			"the fault was to be injected, so they ran without it: "+strings.Join(j.withoutFault, "; "))
+	switch {
+	case f.results[0].standsAlone():
+		return ""
+	case f.Kind.IsIn(fault.Redelivery) && slices.ContainsFunc(j.failed, isAlikeDuplicate):
+		return fault.Redelivery.String()
+	case f.Kind.IsIn(fault.AnyFault):
+		return fault.AnyFault.String()
 	}
-	return notes
+	return f.Kind.Name
+}
+
+// groups groups the failures so far. Each group shows its first plain duplicate, or else its first
+// failure.
+func (j *Judge) groups() (groups []*group) {
+	byKey := map[string]*group{}
+	for _, f := range j.failed {
+		family := j.familyOf(f)
+		key := fmt.Sprintf("%s %q", family, namesOf(f.results))
+		if byKey[key] == nil {
+			byKey[key] = &group{failure: f, family: family}
+			groups = append(groups, byKey[key])
+		}
+		g := byKey[key]
+		g.members = append(g.members, f)
+		if f.Kind.IsPlainDuplicate && !g.Kind.IsPlainDuplicate {
+			g.failure = f
+		}
+	}
+	return groups
+}
+
+// repeat runs the scenario that each group shows again, until the scenario has had three runs, to
+// find the failures that depend on chance. A repeat never removes a failure. A result that stands
+// alone and a timeout need no repeats, since these would not change the suggested Accept.
+func (j *Judge) repeat(groups []*group) {
+	const tries = 3
+	var scenarios []*plan.Scenario
+	var owners []*group
+	for _, g := range groups {
+		for n := len(g.tries); n < tries && g.family != "" && g.problem() != TimedOut; n++ {
+			scenarios = append(scenarios, g.Scenario)
+			owners = append(owners, g)
+		}
+	}
+	for i, o := range j.Repeat(scenarios) {
+		owners[i].tries = append(slices.Clip(owners[i].tries), o)
+	}
+}
+
+// frequency returns in how many runs the scenario of f has had all wrong results of f, and how many
+// runs there were. A run that ended before its fault for an unrelated reason does not count.
+func (j *Judge) frequency(f *failure) (shown, runs int) {
+	for _, o := range f.tries {
+		names := namesOf(j.wrongResultsOf(f.Scenario, o))
+		switch {
+		case !slices.ContainsFunc(f.results, func(w wrongResult) bool { return !slices.Contains(names, w.name) }):
+			shown++
+			runs++
+		case o.Err == nil || o.problem() != RareExit && o.problem() != Misuse:
+			runs++
+		}
+	}
+	return shown, runs
+}
+
+// acceptance returns the first argument of the call of Service.Accept that tolerates g: its wrong
+// results as one set, under the kinds of fault that have shown them. It never shortens those kinds
+// to "fault", which would let a tolerated error cover a crash.
+func (j *Judge) acceptance(g *group) string {
+	var kinds []string
+	for _, kind := range fault.Table {
+		if slices.ContainsFunc(g.members, func(f *failure) bool { return f.Kind == kind }) {
+			kinds = append(kinds, kind.Name)
+		}
+	}
+	if g.family == fault.Redelivery.String() && len(kinds) > 1 {
+		kinds = []string{g.family}
+	}
+	what := strings.Join(namesOf(g.results), together)
+	if g.family != "" {
+		what = strings.Join(kinds, ", ") + ": " + what
+	}
+	if shown, runs := j.frequency(g.failure); shown < runs && g.family != "" || g.results[0].isOfChance() {
+		return sometimes + what
+	}
+	return what
 }
 
 // Unneeded returns an error for each call of Service.Accept that has not tolerated a failure of any
-// scenario, and that the user should therefore remove.
+// scenario, and that the user should therefore remove. A call that starts with "sometimes" may stay
+// unused.
 func (j *Judge) Unneeded() (errs []error) {
 	for _, a := range j.Accepted {
-		if !slices.Contains(j.used, a.What) {
-			err := fmt.Errorf("no scenario of %s needs Accept(%q) at %s; remove it", j.Method, a.What, a.At)
-			errs = append(errs, err)
+		if !slices.Contains(j.used, a) && !strings.HasPrefix(a.What, sometimes) {
+			errs = append(errs, fmt.Errorf("no scenario of %s needs Accept(%q) at %s; remove it. "+
+				"If its failure depends on chance, write %q instead", j.Method, a.What, a.At, sometimes+a.What))
 		}
 	}
 	return errs

@@ -25,12 +25,12 @@ type execution struct {
 // A difference that ends with "+" or "-" is a number that is too high or too low.
 func executionOf(kindName string, kind *fault.Kind, operation string, differences ...string) execution {
 	named := fault.Table[slices.IndexFunc(fault.Table, func(k *fault.Kind) bool { return k.Name == kindName })]
-	r := execution{&plan.Scenario{Kind: named, When: "WHEN"}, new(Outcome)}
+	r := execution{&plan.Scenario{Kind: named, Subject: "message 1", When: "WHEN"}, new(Outcome)}
 	if kind != nil {
 		r.Faults = []fault.Fault{{Kind: kind, Operation: optest.ID(operation)}}
 	}
 	for _, name := range differences {
-		d := state.Difference{Name: name, Text: name}
+		d := state.Difference{Source: "orders", Name: name, Text: name}
 		switch {
 		case strings.HasPrefix(name, "copies of "):
 			d.Kind = state.Duplicate
@@ -62,139 +62,151 @@ func race(operation string, differences ...string) execution {
 }
 
 func (r execution) with(kind ProblemKind) execution { r.Err = &Problem{kind, "PROBLEM"}; return r }
-func (r execution) swallowed() execution            { r.IsSwallowed = true; return r }
+func (r execution) reordering(topic string) execution {
+	r.Reordered = []state.Difference{{Kind: state.Reordered, Name: "order of " + topic}}
+	return r
+}
+func (r execution) swallowed() execution { r.IsSwallowed = true; return r }
 
-// accepting returns a Judge for a test that has called Accept with each of the given names.
-func accepting(names ...string) *Judge {
-	j := &Judge{Method: plan.Messages}
+// accepting returns a Judge for a test that has called Accept with each of the given names. A
+// repeat of one of the executions has the same outcome.
+func accepting(executions []execution, names ...string) *Judge {
+	j := &Judge{Method: plan.Messages, AddedByRestart: func() []state.Difference { return nil }}
+	j.FaultFree = state.Snapshot{{Source: "orders"}}
 	for _, name := range names {
 		j.Accepted = append(j.Accepted, Acceptance{name, "why", "a_test.go:1"})
+	}
+	j.Repeat = func(scenarios []*plan.Scenario) (outcomes []*Outcome) {
+		for _, s := range scenarios {
+			i := slices.IndexFunc(executions, func(r execution) bool { return r.Scenario == s })
+			outcomes = append(outcomes, executions[i].Outcome)
+		}
+		return outcomes
 	}
 	return j
 }
 
-// decide lets j judge each execution, and returns how many of them fail.
+// decide lets j judge each execution, and returns how many of them do not pass.
 func decide(j *Judge, executions []execution) (failures int) {
 	for _, r := range executions {
-		if j.Decide(r.Scenario, r.Outcome, "PATTERN").Failure != "" {
+		if j.Decide(r.Scenario, []*Outcome{r.Outcome}, "PATTERN").Status != Passed {
 			failures++
 		}
 	}
 	return failures
 }
 
-// TestCauses checks how failures are grouped, and pins the Accept that is suggested for each cause,
-// since users store its text. It also checks that the scenarios pass once the suggestions are
-// accepted.
-func TestCauses(t *testing.T) {
+// output returns all that a test prints for the failures of the executions.
+func output(executions ...execution) string {
+	j := accepting(executions)
+	j.Locate = func(string) string { return "shop/a.go:7" }
+	decide(j, executions)
+	return strings.Join(j.Reports(), "\n")
+}
+
+// TestGroups checks how failures are grouped, and pins the Accept that is suggested for each group,
+// since users store its text. It also checks that the scenarios pass once all suggestions are
+// accepted, and that none of the suggestions is then unneeded.
+func TestGroups(t *testing.T) {
 	suggestion := regexp.MustCompile(`\.Accept\("(.*?)", "REASON"\)`)
-	partial := func(r execution) execution { r.Want = make([]state.Snapshot, 2); return r }
+	shutdown := func(differences ...string) execution {
+		return executionOf("shutdown", fault.Shutdown, "COMMIT", differences...)
+	}
 	for _, test := range []struct {
 		executions []execution
 		acksEarly  bool
-		// want holds the argument of the suggested Accept for each cause.
+		// want holds the argument of the suggested Accept for each group.
 		want []string
 	}{
-		{executions: []execution{duplicate("a.n+", "extra b")}, want: []string{"duplicate: a.n too high, extra b"}},
+		{executions: []execution{duplicate("extra b", "a.n+")}, want: []string{"duplicate: a.n too high + extra b"}},
 		{
-			executions: []execution{duplicate("extra b"), crash("COMMIT", "extra b"), race("COMMIT", "extra b")},
-			want:       []string{"redelivery, race: extra b"},
+			executions: []execution{duplicate("extra b"), crash("COMMIT", "extra b"), shutdown("extra b"), race("COMMIT", "extra b")},
+			want:       []string{"redelivery: extra b", "race: extra b"},
 		},
 		{
 			executions: []execution{duplicate("extra b"), crash("COMMIT", "extra b", "a.n-")},
-			want:       []string{"redelivery: extra b", "crash: a.n too low"},
+			want:       []string{"duplicate: extra b", "crash: a.n too low + extra b"},
 		},
 		{
 			executions: []execution{crash("COMMIT", "copies of t"), executionOf("duplicate race", fault.Pause, "COMMIT", "copies of t")},
-			want:       []string{"crash, duplicate race: copies of t"},
+			want:       []string{"crash: copies of t", "duplicate race: copies of t"},
 		},
 		{
-			executions: []execution{crash("BEGIN", "missing a", "missing b"), fails("COMMIT", "missing b")},
-			want:       []string{"crash: missing a; fault: missing b"},
+			executions: []execution{crash("BEGIN", "missing a", "missing b"), fails("COMMIT", "missing b"), crash("COMMIT", "missing b")},
+			want:       []string{"crash: missing a + missing b", "crash, failure: missing b"},
 		},
 		{
-			executions: []execution{crash("BEGIN", "missing a"), crash("COMMIT", "missing b")},
-			want:       []string{"crash: missing a", "crash: missing b"},
-		},
-		{
-			executions: []execution{partial(crash("BEGIN", "extra a")), partial(crash("COMMIT", "missing b"))},
-			want:       []string{"crash: extra a, missing b"},
+			executions: []execution{crash("COMMIT", "missing a"), shutdown("missing a")},
+			want:       []string{"crash: missing a", "shutdown: missing a"},
 		},
 		{
 			executions: []execution{fails("BEGIN", "missing a").swallowed(), fails("COMMIT", "missing b").swallowed()},
-			want:       []string{"failure: missing a, missing b"},
+			want:       []string{"failure: missing a", "failure: missing b"},
 		},
 		{
-			executions: []execution{crash("COMMIT", "a.n-"), race("COMMIT", "a.n-")},
-			want:       []string{"crash: a.n too low", "race: a.n too low"},
+			executions: []execution{crash("COMMIT", "a.n-").reordering("t"), race("COMMIT").reordering("t")},
+			want:       []string{"crash: a.n too low", "sometimes order of t"},
 		},
 		{
-			executions: []execution{executionOf("duplicate race", fault.Pause, "COMMIT", "a.n+", "extra b"), fails("COMMIT", "a.n+")},
-			want:       []string{"duplicate race: a.n too high, extra b", "failure: a.n too high"},
-		},
-		{
-			executions: []execution{executionOf("duplicate race", fault.Pause, "COMMIT", "a.n+"), fails("COMMIT", "a.n+")},
-			want:       []string{"duplicate race, failure: a.n too high"},
-		},
-		{
-			executions: []execution{crash("publish t", "missing t"), executionOf("no queue", fault.NoQueue, "publish t", "missing t")},
-			want:       []string{"crash: missing t", "no queue: missing t"},
-		},
-		{
-			executions: []execution{duplicate(), executionOf("order", nil, "")},
+			executions: []execution{duplicate(), executionOf("order", nil, ""), duplicate("a.n+")},
 			acksEarly:  true,
-			want:       []string{"early acknowledgement"},
+			want:       []string{"early acknowledgement", "duplicate: a.n too high"},
 		},
 
 		{executions: []execution{duplicate().with(Unacknowledged)}, want: []string{"duplicate: no acknowledgement"}},
 		{executions: []execution{duplicate().with(Undeliverable)}, want: []string{"duplicate: dead letter"}},
 		{executions: []execution{duplicate().with(Panicked)}, want: []string{"duplicate: panic"}},
 		{executions: []execution{duplicate().with(Exited)}, want: []string{"duplicate: exit"}},
+		{executions: []execution{duplicate().with(RareExit), crash("COMMIT").with(RareExit)}, want: []string{"sometimes rare exit"}},
 		{executions: []execution{crash("COMMIT").with(Unreached)}, want: []string{"crash: unreached step"}},
 	} {
-		j := &Judge{Method: plan.Requests, AcksEarly: test.acksEarly}
+		j := accepting(test.executions)
+		j.AcksEarly = test.acksEarly
 		decide(j, test.executions)
 		var got []string
-		for _, m := range suggestion.FindAllStringSubmatch(strings.Join(j.Causes(), "\n"), -1) {
+		for _, m := range suggestion.FindAllStringSubmatch(strings.Join(j.Reports(), "\n"), -1) {
 			got = append(got, m[1])
 		}
 		if !slices.Equal(got, test.want) {
 			t.Errorf("got %q, want %q", got, test.want)
 		}
-		j = accepting(got...)
+		j = accepting(test.executions, got...)
 		j.AcksEarly = test.acksEarly
 		if decide(j, test.executions) > 0 || j.Unneeded() != nil {
-			t.Errorf("with %q accepted, got %q and %v", got, j.Causes(), j.Unneeded())
+			t.Errorf("with %q accepted, got %q and %v", got, j.Reports(), j.Unneeded())
 		}
 	}
 }
 
 func TestAdvice(t *testing.T) {
-	changed := func(source, field, got, want string) execution {
+	change := func(source, field, got, want string) state.Difference {
+		return state.Difference{Source: source, Field: field, Got: got, Want: want, Name: source + "." + field}
+	}
+	differing := func(differences ...state.Difference) execution {
 		r := crash("COMMIT")
-		r.Differences = []state.Difference{
-			{Source: source, Field: field, Got: got, Want: want, Name: source + "." + field},
-		}
+		r.Differences = differences
 		return r
 	}
+	const ignore = "^If these only hold [^\n]* add to Ignore: "
+	const noIgnore = "^Failure 1 of 1"
+	backoff := change("outbox", "due", `"<now+2m>"`, `"<now+1m>"`)
 	for _, test := range []struct {
 		execution execution
 		want      string
 	}{
-		{crash("COMMIT").with(TimedOut), "-run 'PATTERN'"},
-		{
-			changed("tokens", "last_seen_at", `"<now>"`, "null"),
-			`'PATTERN'` + "\n" + `If that only records a time of last use, add to Ignore: "tokens.last_seen_at"`,
-		},
-		{changed("orders", "paid_at", "null", `"<now>"`), `.Accept("crash: orders.paid_at", "REASON")`},
-		{changed("a", "until", `"<now+60d>"`, `"<now+30d>"`), `"crash: a.until too late", "REASON")`},
-		{changed("a", "until", `"2041-01-01"`, `"2041-01-31"`), `"crash: a.until too early", "REASON")`},
-		{changed("inbox", "attempts", "2", "1"), `add to Ignore instead: "inbox.attempts"`},
+		{crash("COMMIT").with(TimedOut), "-run 'PATTERN'$"},
+		{differing(change("tokens", "last_seen_at", `"<now>"`, "null")), ignore + `"tokens.last_seen_at"\n`},
+		{differing(change("outbox", "attempts", "2", "1"), backoff), ignore + `"outbox.attempts", "outbox.due"\n`},
+		{differing(change("redis:hits:*", "value", "2", "1")), ignore + `"redis:hits:\*"\n`},
+		{differing(change("outbox", "attempts", "2", "1"), change("outbox", "sent", "false", "true")), noIgnore},
+		{differing(change("orders", "paid_at", "null", `"<now>"`)), noIgnore + `.*Accept\("crash: orders.paid_at", `},
+		{differing(change("a", "until", `"<now+60d>"`, `"<now+30d>"`)), noIgnore + `.*"crash: a.until too late"`},
+		{differing(change("a", "until", `"2041-01-01"`, `"2041-01-31"`)), `"crash: a.until too early"`},
+		{race("COMMIT", "a.n-"), "explain checkthenact$"},
+		{fails("COMMIT", "a.n-").swallowed(), "explain earlyack$"},
 	} {
-		j := new(Judge)
-		decide(j, []execution{test.execution})
-		if !strings.HasSuffix(j.Causes()[0], test.want) {
-			t.Errorf("got\n%s\nwant the end %s", j.Causes()[0], test.want)
+		if got := output(test.execution); !regexp.MustCompile("(?s)" + test.want).MatchString(got) {
+			t.Errorf("got\n%s\nwant %s", got, test.want)
 		}
 	}
 }
@@ -219,9 +231,20 @@ func TestAcceptances(t *testing.T) {
 		{"crash, duplicate race: copies of t", duplicate("copies of t"), false},
 		{"crash: missing a; fault: missing b", fails("COMMIT", "missing a"), false},
 
+		{"crash: missing a + missing b", crash("COMMIT", "missing a", "missing b"), true},
+		{"crash: missing a + missing b", crash("COMMIT", "missing a"), false},
+		{"crash: missing a", executionOf("late answer", fault.AmbiguousFailure, "COMMIT", "missing a"), false},
+		{"crash: missing a", executionOf("shutdown", fault.Shutdown, "COMMIT", "missing a"), false},
+		{"sometimes crash: missing a", crash("COMMIT", "missing a"), true},
+
 		// No report suggests the following forms of Accept, but users' tests contain them.
 		{"duplicate: a.n", duplicate("a.n+"), true},
 		{"copies of t", duplicate("copies of t"), true},
+		{"crash: missing a, missing b", crash("COMMIT", "missing b"), true},
+		{"crash: missing a; fault: missing b", crash("COMMIT", "missing a", "missing b"), true},
+		{"fault: missing a", executionOf("late answer", fault.AmbiguousFailure, "COMMIT", "missing a"), true},
+		{"crash: order of t", crash("COMMIT").reordering("t"), true},
+		{"order of t", crash("COMMIT").reordering("t"), true},
 		{"crash at COMMIT", crash("COMMIT", "missing a", "missing b"), true},
 		{"fault at COMMIT", fails("COMMIT", "missing a"), true},
 		{"fault at COMMIT", race("COMMIT", "missing a"), false},
@@ -230,55 +253,67 @@ func TestAcceptances(t *testing.T) {
 		{"ignored errors", fails("COMMIT", "missing a").swallowed(), true},
 		{"crash: timeout", crash("COMMIT").with(TimedOut), true},
 	} {
-		v := accepting(test.accepted).Decide(test.execution.Scenario, test.execution.Outcome, "")
-		if (v.Failure == "") != test.passes {
+		v := accepting(nil, test.accepted).Decide(test.execution.Scenario, []*Outcome{test.execution.Outcome}, "")
+		if (v.Status == Passed) != test.passes {
 			t.Errorf("%s with %q accepted: got %+v", test.execution.Label(), test.accepted, v)
 		}
 	}
 }
 
 func TestUnneeded(t *testing.T) {
-	j := accepting("crash at COMMIT")
-	r := crash("COMMIT")
-	v := j.Decide(r.Scenario, r.Outcome, "")
-	const want = `[no scenario of Messages needs Accept("crash at COMMIT") at a_test.go:1; remove it]`
-	if got := fmt.Sprint(j.Unneeded()); got != want || v.Failure != "" {
-		t.Errorf("got %+v and %s, want %s", v, got, want)
+	j := accepting(nil, "crash at COMMIT", "sometimes crash: a.n")
+	const want = `[no scenario of Messages needs Accept("crash at COMMIT") at a_test.go:1; remove it. ` +
+		`If its failure depends on chance, write "sometimes crash at COMMIT" instead]`
+	if failures := decide(j, []execution{crash("COMMIT")}); fmt.Sprint(j.Unneeded()) != want || failures > 0 {
+		t.Errorf("got %d failures and %v, want %s", failures, j.Unneeded(), want)
 	}
 }
 
 func TestOtherErrorIsMisuse(t *testing.T) {
 	r := duplicate()
 	r.Err = errors.New("no disk")
-	v := accepting().Decide(r.Scenario, r.Outcome, "")
-	if !v.IsMisuse || !strings.HasPrefix(v.Failure, "cannot tell what happens if WHEN: no disk") {
+	v := accepting(nil).Decide(r.Scenario, []*Outcome{r.Outcome}, "")
+	if v.Status != Aborted || !strings.HasPrefix(v.Text, "cannot tell what happens if WHEN: no disk") {
 		t.Errorf("got %+v", v)
 	}
 }
 
 func TestReport(t *testing.T) {
-	j := &Judge{Method: plan.Requests, Locate: func(string) string { return "a.go:7" }}
-	r := crash("COMMIT", "extra a", "missing b")
-	r.Want = make([]state.Snapshot, 2)
-	r.IsStranded = true
-	r.Tolerated = []string{"copies of t"}
-	r.Trace.Operation("A", "COMMIT", "CRASHES")
-	decide(j, []execution{crash("BEGIN", "extra a"), r})
-	const want = `if WHEN, extra a
-and missing b
-The request is not atomic: it has only some of its effects.
-The relay has left a row unfinished. If a slower loop frees it, raise Timeout.
-What happened (each letter is a process):
-  A     COMMIT  [a.go:7]   <-- CRASHES
-This cause fails 2 scenarios.
-To repeat this scenario: go test -run 'PATTERN'
-If this is intended: .Accept("crash: extra a, missing b", "REASON")
-If what is extra is a dead letter or a log, list it in DeadLetters or Ignore.`
-	if got := j.Causes(); len(got) != 1 || got[0] != want || !slices.Equal(j.Notes(), []string{"tolerated copies of t"}) {
-		t.Errorf("got %q, and\n%s", j.Notes(), strings.Join(got, "\n"))
-	}
-	r = duplicate(strings.Split("abcde", "")...)
-	if got := j.Decide(r.Scenario, r.Outcome, "").Failure; got != "if WHEN, a\nand b\nand c\nand 2 more" {
+	r := duplicate("a.n+", "extra b")
+	r.Trace.Delivers("A", "message 1", `{"id": "e1"}`)
+	r.Trace.Operation("A", "UPDATE a", "")
+	const want = `Failure 1 of 1: if WHEN, a.n+ (and 1 more)
+Failure 1: Message 1 is applied twice if the broker redelivers it.
+a.n+
+extra b
+
+Message 1 is {"id": "e1"}.
+1. Message 1 is delivered.
+     shop/a.go:7  UPDATE a
+
+2 of 3 scenarios fail in this way. To run only this one:
+  go test -run 'PATTERN'
+If this result is acceptable, add this before .Messages:
+  .Accept("redelivery: a.n too high + extra b", "REASON")
+The usual fix is to make the handler idempotent:
+  deliverylint explain missinginbox`
+	if got := output(crash("BEGIN", "a.n+", "extra b"), r, crash("COMMIT")); got != want {
 		t.Errorf("got\n%s", got)
+	}
+}
+
+// Only the first reports have a trace, but each has its differences and its Accept.
+func TestManyReports(t *testing.T) {
+	var executions []execution
+	for i := range 8 {
+		r := crash("COMMIT", fmt.Sprint("missing t", i))
+		r.Trace.Operation("A", "COMMIT", "CRASHES")
+		executions = append(executions, r)
+	}
+	got := output(executions...)
+	for text, want := range map[string]int{"CRASHES": 5, "To see the trace": 3, " of 8: ": 8, ".Accept(": 8} {
+		if strings.Count(got, text) != want {
+			t.Errorf("want %q %d times in\n%s", text, want, got)
+		}
 	}
 }

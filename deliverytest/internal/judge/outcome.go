@@ -8,12 +8,20 @@ import "github.com/deliverylint/deliverylint/deliverytest/internal/state"
 // An Outcome is what running a scenario has produced: the differences from the expected final
 // state, or an error, and the trace.
 type Outcome struct {
-	// Want holds the final states that would be right. There may be several: a failed request may
-	// have all of its effects or none.
-	Want []state.Snapshot
-	// Differences lists how the scenario's final state differs from the closest state in Want,
-	// apart from the tolerated differences.
+	// Differences lists how the scenario's final state differs from the closest right state, apart
+	// from the tolerated differences.
 	Differences []state.Difference
+	// Reordered has a difference for each topic whose messages are in a wrong order.
+	Reordered []state.Difference
+	// Done lists what a request has changed although it has failed, if the request has had some of
+	// its effects and lacks others. It is nil in any other case.
+	Done []state.Difference
+	// Undone lists how the final state differs from the state after a successful request, if Done
+	// is set.
+	Undone []state.Difference
+	// SkippedDeletes names each delete, such as "DEL balance:*", that the fault has kept the service
+	// from making, but whose loss cannot show, because it removes nothing in the fault-free run.
+	SkippedDeletes []string
 	// Tolerated describes the differences that do not count as wrong results, each with the reason.
 	Tolerated []string
 	// Err is set if the scenario has ended without a final state to compare. It is usually a
@@ -24,11 +32,13 @@ type Outcome struct {
 	// IsSwallowed is true if the fault gave the service an error, and the service acknowledged the
 	// message anyway, without repeating the failed statement or call.
 	IsSwallowed bool
+	// IsInRelay is true if the fault was injected into the outbox relay, and not into the handler.
+	IsInRelay bool
 	// IsStranded is true if the fault was injected into the outbox relay, and a table that the
 	// relay polls still differs from the expected state, as when a row is not marked as sent.
 	IsStranded bool
 	// LacksOperation is true if the scenario ran without its fault, because the service never made
-	// the statement or call at which the fault was planned, and the scenario allows that.
+	// the statement or call at which the fault was planned.
 	LacksOperation bool
 }
 
@@ -61,6 +71,9 @@ const (
 	Panicked ProblemKind = "panic"
 	// Exited means that the program under test has exited although the test did not stop it.
 	Exited ProblemKind = "exit"
+	// RareExit means that the program has exited by itself before any fault, and has not exited
+	// when the scenario was run again.
+	RareExit ProblemKind = "rare exit"
 	// Stalled means that the program makes no more progress after a fault from which it should have
 	// recovered.
 	Stalled ProblemKind = "stall"

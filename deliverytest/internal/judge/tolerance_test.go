@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/fault"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
@@ -24,29 +23,36 @@ func entry(source, field, value string) state.Entry {
 	return state.Entry{Source: source, Row: state.Row{"id": "7", field: value}}
 }
 
+// outboxRow returns a row with the columns of the first generated outbox and the further columns, in
+// which the given field has the given value.
+func outboxRow(field, value string, further ...string) state.Snapshot {
+	row := state.Row{}
+	const columns = "position id aggregatetype aggregateid type payload.cents created_at published_at attempts retry_at"
+	for _, column := range append(strings.Fields(columns), further...) {
+		row[column] = "0"
+	}
+	row[field] = value
+	return state.Snapshot{{Source: "events", Row: row}}
+}
+
 func TestTolerance(t *testing.T) {
 	type snapshot = state.Snapshot
-	now := time.Date(2027, 1, 5, 10, 0, 30, 5, time.UTC)
-	due := func(table string, d time.Duration) snapshot {
-		return snapshot{entry(table, "due", `"`+now.Add(d).Format(time.RFC3339Nano)+`"`)}
-	}
 	row := entry("orders", "n", "1")
 	event := entry("publish:t", "body", "1")
-	expiring := entry("redis:lock", state.ExpiresField, "true")
+	deadLetter := entry("dead", "n", "1")
 	payment := state.Entry{Source: "publish:t", Row: state.Row{"cents": "450"}}
-	after := func(kind *fault.Kind, isInRelay bool) fault.State {
+	after := func(kind *fault.Kind, operation string, isInRelay bool) fault.State {
 		return fault.State{Injections: []fault.Injection{
-			{Fault: fault.Fault{Kind: kind}, Phase: fault.Active, IsInRelay: isInRelay},
+			{Fault: fault.Fault{Kind: kind, Operation: optest.ID(operation)}, Phase: fault.Active, IsInRelay: isInRelay},
 		}}
 	}
-	operations := []op.Operation{
-		op.Publishing(op.Message{Topic: "t"}, op.NoRisk),
-		{Kind: op.Write, Name: optest.Name("relay UPDATE outbox (2)"), Shape: "UPDATE outbox SET tries = tries +"},
-		{Kind: op.Poll, Name: optest.Name("DELETE inbox")},
-	}
+	crash, relayCrash := after(fault.Crash, "COMMIT", false), after(fault.Crash, "COMMIT", true)
+	pause := after(fault.Pause, "COMMIT", true)
+	operations := []op.Operation{op.Publishing(op.Message{Topic: "t"}, op.NoRisk)}
+	relay := Relay{Operations: operations}
 	concurrent := Relay{IsConcurrent: true, Operations: operations}
-	inRelay := Tolerance{Faults: after(fault.Crash, true), Relay: Relay{Operations: operations}}
-	inHandler := Tolerance{Faults: after(fault.Crash, false)}
+	inRelay := Tolerance{Faults: relayCrash, Relay: relay, DeadLetters: []string{"dead"}}
+	added := strings.Fields("topic message_key headers tombstone refusals last_error parked_at")
 	for _, test := range []struct {
 		name string
 		Tolerance
@@ -61,167 +67,34 @@ func TestTolerance(t *testing.T) {
 	}{
 		{name: "a duplicate without a fault", Tolerance: Tolerance{Relay: concurrent}, want: "copies of t"},
 		{name: "a duplicate after a relay's crash", Tolerance: inRelay},
-		{
-			name:      "a duplicate without an ID",
-			Tolerance: inRelay,
-			expected:  snapshot{payment},
-			got:       snapshot{payment, payment},
-			want:      "copies of t",
-		},
-		{
-			name:      "a duplicate with the ID of its entity",
-			Tolerance: inRelay,
-			expected:  snapshot{event, entry("publish:t", "body", "2")},
-			got:       snapshot{event, entry("publish:t", "body", "2"), event},
-			want:      "copies of t",
-		},
-		{name: "a duplicate after a crash in an in-process test", Tolerance: inHandler, want: "copies of t"},
-		{
-			name:      "a duplicate after a crash in an end-to-end test",
-			Tolerance: Tolerance{Faults: after(fault.Crash, false), Relay: concurrent},
-		},
-		{
-			name:      "a duplicate although the relay was idle",
-			Tolerance: Tolerance{Faults: after(fault.Crash, true), Relay: Relay{WasIdle: true}},
-			want:      "copies of t",
-		},
-		{
-			name:      "a duplicate from a program without a relay",
-			Tolerance: Tolerance{Faults: after(fault.Crash, false), Relay: Relay{IsConcurrent: true}},
-			want:      "copies of t",
-		},
-		{
-			name:      "a duplicate on another topic",
-			Tolerance: Tolerance{Faults: after(fault.Crash, true), Relay: concurrent},
-			expected:  snapshot{entry("publish:u", "n", "1")},
-			got:       snapshot{entry("publish:u", "n", "1"), entry("publish:u", "n", "1")},
-			want:      "copies of u",
-		},
-		{
-			name:      "a duplicate from a rival",
-			Tolerance: Tolerance{Faults: after(fault.Pause, true), Relay: Relay{IsConcurrent: true, HasRivalPublished: true}},
-			want:      "copies of t",
-		},
-		{
-			name:      "a duplicate after a lost claim",
-			Tolerance: Tolerance{Faults: after(fault.Pause, true), Relay: Relay{IsConcurrent: true, HasRivalPublished: true, HasLostClaim: true}},
-		},
-		{
-			name:      "a duplicate from the paused relay",
-			Tolerance: Tolerance{Faults: after(fault.Pause, true), Relay: concurrent},
-		},
+		{name: "a duplicate without an ID", Tolerance: inRelay, expected: snapshot{payment}, got: snapshot{payment, payment}, want: "copies of t"},
+		{name: "a duplicate after a handler's crash", Tolerance: Tolerance{Faults: crash, Relay: relay}, want: "copies of t"},
+		{name: "a duplicate after a program's crash", Tolerance: Tolerance{Faults: crash, Relay: concurrent}},
+		{name: "a duplicate after an ambiguous publish", Tolerance: Tolerance{Faults: after(fault.AmbiguousFailure, "publish t", false), Relay: relay}},
+		{name: "a duplicate after an ambiguous commit", Tolerance: Tolerance{Faults: after(fault.AmbiguousFailure, "COMMIT", false), Relay: relay}, want: "copies of t"},
+		{name: "a duplicate although the relay was idle", Tolerance: Tolerance{Faults: relayCrash, Relay: Relay{WasIdle: true, Operations: operations}}, want: "copies of t"},
+		{name: "a duplicate on a topic of the handler", Tolerance: Tolerance{Faults: relayCrash, Relay: Relay{IsConcurrent: true}}, want: "copies of t"},
+		{name: "a duplicate from a rival", Tolerance: Tolerance{Faults: pause, Relay: Relay{IsConcurrent: true, Operations: operations, HasRivalPublished: true}}, want: "copies of t"},
+		{name: "a duplicate after a lost claim", Tolerance: Tolerance{Faults: pause, Relay: Relay{IsConcurrent: true, Operations: operations, HasRivalPublished: true, HasLostClaim: true}}},
+		{name: "a duplicate from the paused relay", Tolerance: Tolerance{Faults: pause, Relay: concurrent}},
 
-		{
-			name:      "a duplicate after a malformed message",
-			Tolerance: Tolerance{Faults: after(fault.MalformedMessage, false)},
-			want:      "copies of t",
-		},
-		{
-			name:      "what a malformed message leaves",
-			Tolerance: Tolerance{Faults: after(fault.MalformedMessage, false)},
-			got:       snapshot{row, event, entry("publish:u", "n", "1"), entry("publish:u", "n", "1")},
-		},
+		{name: "a client's duplicate", Tolerance: Tolerance{Unconfirmed: []string{"publish:t"}}},
+		{name: "a client's duplicate on another topic", Tolerance: Tolerance{Unconfirmed: []string{"publish:u"}}, want: "copies of t"},
 
 		{name: "a lost event", Tolerance: inRelay, got: snapshot{row}, want: "missing publish:t"},
-		{
-			name:      "an event kept as a dead letter",
-			Tolerance: Tolerance{Faults: after(fault.Failure, true), HasDeadLetter: true},
-			got:       snapshot{row},
-		},
+		{name: "an event kept as a dead letter", Tolerance: inRelay, got: snapshot{row, deadLetter}},
+		{name: "a lost row beside a dead letter", Tolerance: inRelay, got: snapshot{deadLetter}, want: "missing orders"},
+		{name: "two lost events", Tolerance: inRelay, expected: snapshot{event, payment}, got: snapshot{deadLetter}, want: "missing publish:t"},
+		{name: "a dead letter of the handler", Tolerance: Tolerance{Faults: crash, Relay: relay, DeadLetters: []string{"dead"}}, got: snapshot{row, deadLetter}, want: "missing publish:t"},
 
-		{name: "attempts after a fault", Tolerance: inHandler, got: snapshot{row, event, entry("attempts", "n", "1")}},
-		{
-			name: "attempts without a fault",
-			got:  snapshot{row, event, entry("attempts", "n", "1")},
-			want: "extra attempts",
-		},
-		{
-			name:      "a lost row with that name",
-			Tolerance: inHandler,
-			expected:  snapshot{row, entry("exam_attempts", "n", "1")},
-			got:       snapshot{row},
-			want:      "missing exam_attempts",
-		},
-		{
-			name:      "a count that only a fault raises",
-			Tolerance: inHandler,
-			expected:  snapshot{entry("jobs", "retries", "0")},
-			got:       snapshot{entry("jobs", "retries", "1")},
-		},
-		{
-			name:      "a count of the handler",
-			Tolerance: inHandler,
-			expected:  snapshot{entry("users", "failed_attempts", "1")},
-			got:       snapshot{entry("users", "failed_attempts", "2")},
-			want:      "users.failed_attempts",
-		},
-		{
-			name:      "a count of the relay",
-			Tolerance: inRelay,
-			expected:  snapshot{entry("outbox", "tries", "1")},
-			got:       snapshot{entry("outbox", "tries", "2")},
-		},
-		{
-			name:      "a lost count of the relay",
-			Tolerance: inRelay,
-			expected:  snapshot{entry("outbox", "tries", "1")},
-			got:       snapshot{entry("outbox", "tries", "0")},
-			want:      "outbox.tries",
-		},
+		{name: "a table of attempts", Tolerance: inRelay, got: snapshot{row, event, entry("attempts", "n", "1")}, want: "extra attempts"},
+		{name: "a key that expires", Tolerance: inRelay, got: snapshot{row, event, entry("redis:lock", state.ExpiresField, "true")}, want: "extra redis:lock"},
+		{name: "an ignored table", Tolerance: Tolerance{Ignored: []string{"att*"}}, got: snapshot{row, event, entry("attempts", "n", "1")}},
 
-		{name: "a backoff", Tolerance: inRelay, expected: due("outbox", 0), got: due("outbox", 10*time.Minute)},
-		{
-			name:      "a later time elsewhere",
-			Tolerance: inRelay,
-			expected:  due("rentals", 0),
-			got:       due("rentals", 10*time.Minute),
-			want:      "rentals.due",
-		},
-		{
-			name:      "an old row is cleaned up",
-			Tolerance: Tolerance{Relay: concurrent, HasShiftedTimes: true},
-			expected:  snapshot{row, entry("inbox", "n", "1")},
-			got:       snapshot{row},
-		},
-		{
-			name:      "a new row is missing",
-			Tolerance: Tolerance{Relay: concurrent},
-			expected:  snapshot{row, entry("inbox", "n", "1")},
-			got:       snapshot{row},
-			want:      "missing inbox",
-		},
-
-		{name: "a lock that is left", Tolerance: inHandler, got: snapshot{row, event, expiring}},
-		{name: "a lock that is left without a fault", got: snapshot{row, event, expiring}, want: "extra redis:lock"},
-		{
-			name:      "a lock that is left for good",
-			Tolerance: inHandler,
-			got:       snapshot{row, event, entry("redis:lock", "key", "1")},
-			want:      "extra redis:lock",
-		},
-		{
-			name:      "a second key of a usual kind",
-			Tolerance: inHandler,
-			expected:  snapshot{expiring},
-			got:       snapshot{expiring, expiring},
-			want:      "extra redis:lock",
-		},
-
-		{
-			name:      "an ignored table",
-			Tolerance: Tolerance{Ignored: []string{"att*"}},
-			got:       snapshot{row, event, entry("attempts", "n", "1")},
-		},
-		{
-			name:      "an out-of-order message is recorded",
-			Tolerance: Tolerance{Inboxes: []string{"inbox"}},
-			got:       snapshot{row, event, entry("inbox", "n", "1")},
-		},
-		{
-			name: "a table only has the name",
-			got:  snapshot{row, event, entry("consumed_credits", "n", "1")},
-			want: "extra consumed_credits",
-		},
+		{name: "the attempts of the first generated outbox", expected: outboxRow("attempts", "0"), got: outboxRow("attempts", "2")},
+		{name: "the error of the second generated outbox", expected: outboxRow("last_error", "null", added...), got: outboxRow("last_error", `"down"`, added...)},
+		{name: "a parked row of that outbox", expected: outboxRow("parked_at", "0", added...), got: outboxRow("parked_at", "1", added...), want: "events.parked_at"},
+		{name: "an outbox with another column", expected: outboxRow("attempts", "0", "tenant"), got: outboxRow("attempts", "2", "tenant"), want: "events.attempts"},
 	} {
 		if test.expected == nil {
 			test.expected = snapshot{row, event}
@@ -229,15 +102,9 @@ func TestTolerance(t *testing.T) {
 		if test.got == nil {
 			test.got = snapshot{row, event, event}
 		}
-		clock := state.Clock{Epoch: now, Began: now, Ended: now}
-		placeholders := state.NewPlaceholders(nil, "")
-		placeholders.Learn(
-			[]snapshot{slices.Concat(due("outbox", 0), due("rentals", 0))},
-			[]snapshot{slices.Concat(due("outbox", 1), due("rentals", 1))})
-		test.FaultFree = []snapshot{test.expected.At(clock)}
-		differences, tolerated := test.Differences(placeholders.Diff, test.FaultFree, test.got.At(clock))
-		if got := names(differences); got != test.want || (len(tolerated) > 0) != (got == "" && test.Ignored == nil) {
-			t.Errorf("%s: got %q with the tolerated differences %q, want %q", test.name, got, tolerated, test.want)
+		differences, _ := test.Differences(state.NewPlaceholders(nil, "").Diff, []snapshot{test.expected}, test.got)
+		if got := names(differences); got != test.want {
+			t.Errorf("%s: got %q, want %q", test.name, got, test.want)
 		}
 	}
 }

@@ -18,6 +18,10 @@ import (
 type Trace struct {
 	// lines holds the recorded statements, calls and events, oldest first.
 	lines []line
+	// messages holds a sentence for each message that has been delivered, which shows its content.
+	messages []string
+	// IsDuplicateNext makes the trace mark the next delivery as the scenario's injected duplicate.
+	IsDuplicateNext bool
 	// IsBrief makes the trace leave out each statement or call that has no remark such as "FAILS".
 	// It is true while a scenario only repeats what the fault-free run has done.
 	IsBrief bool
@@ -28,9 +32,8 @@ type Trace struct {
 	// without the words that contain digits. The Printed of a fault-free run becomes the Usual of
 	// the scenarios.
 	Printed map[string]bool
-	// output holds the program's last few lines of output for the report, each after the letter of
-	// its process.
-	output []string
+	// output holds the program's last few lines of output for the report.
+	output []line
 	// stackPrinter is the letter of the last process that has begun to print goroutine stacks. The
 	// further output of that process is left out of the report.
 	stackPrinter string
@@ -46,32 +49,76 @@ type line struct {
 	// remark says what happened to the operation or event, such as "FAILS". The report prints it
 	// after the line's text and an arrow. It may be empty.
 	remark string
-	// isOperation is true for a statement, publish or other call of the service, and false for
-	// another event, such as the start of a process.
-	isOperation bool
+	// isInjected is true if remark describes an injected fault.
+	isInjected bool
+	// kind says how the report shows the line.
+	kind lineKind
 	// count is how many times in a row the same line has occurred.
 	count int
 }
 
+// A lineKind says what a line of a [Trace] records, and thereby how a report shows the line.
+type lineKind int
+
+const (
+	// operation is a statement, publish or other call of the service. It is shown with its position
+	// in the source.
+	operation lineKind = iota
+	// event is something else that a process does. Its text follows the name of the process, as
+	// "returns nil" does.
+	event
+	// start is an event with which a process begins new work. It gets a number in the report.
+	start
+	// delivery is the delivery of a message to a process. It gets a number in the report.
+	delivery
+)
+
 // Nobody takes the place of a process's letter for an event that belongs to no process, such as the
 // restart of a broker.
-const Nobody = " "
+const Nobody = ""
 
-// Event adds a line for something other than a statement or call, such as the start of a process.
-// The remark may be empty.
+// Event adds a line for something that a process does other than a statement or call, such as
+// "returns nil". The remark describes an injected fault, or is empty.
 func (t *Trace) Event(process, text, remark string) {
-	t.add(line{process: process, text: text, remark: remark})
+	t.add(line{process: process, text: text, remark: remark, kind: event})
 }
 
-// add appends l to the trace. If l equals the last line, add only increases the count of that line.
-func (t *Trace) add(l line) {
-	n := len(t.lines)
-	if n > 0 && t.lines[n-1] == (line{l.process, l.text, l.remark, l.isOperation, t.lines[n-1].count}) {
-		t.lines[n-1].count++
-	} else {
-		l.count = 1
-		t.lines = append(t.lines, l)
+// Begins adds a numbered line for an event with which a process begins new work, such as "runs its
+// relay". If process is [Nobody], text is a whole clause, such as "Kafka restarts". The remark
+// describes an injected fault, or is empty.
+func (t *Trace) Begins(process, text, remark string) {
+	t.add(line{process: process, text: text, remark: remark, kind: start})
+}
+
+// Delivers adds a numbered line for the delivery of a message to a process. name is what reports
+// call the message, such as "message 1", and content is the message itself.
+func (t *Trace) Delivers(process, name, content string) {
+	l := line{process: process, text: name + " is delivered", kind: delivery}
+	sentence := capitalized(name) + " is " + state.Short(content) + "."
+	if slices.Contains(t.messages, sentence) {
+		l.text += " again"
 	}
+	t.messages = addNew(t.messages, sentence)
+	if t.IsDuplicateNext {
+		l.remark = "duplicate"
+		t.IsDuplicateNext = false
+	}
+	t.add(l)
+}
+
+// add appends l to the trace. If l repeats the last line, add only increases the count of that line.
+func (t *Trace) add(l line) {
+	l.isInjected = l.remark != ""
+	if n := len(t.lines); n > 0 {
+		last := &t.lines[n-1]
+		l.count = last.count
+		if *last == l {
+			last.count++
+			return
+		}
+	}
+	l.count = 1
+	t.lines = append(t.lines, l)
 }
 
 // OutsideTx is the prefix, in a trace, of a statement that a process makes outside the transaction
@@ -83,7 +130,7 @@ const OutsideTx = "on another connection: "
 // with [Trace.Crashes].
 func (t *Trace) Operation(process, text, remark string) int {
 	if !t.IsBrief || remark != "" {
-		t.add(line{process: process, text: text, remark: remark, isOperation: true})
+		t.add(line{process: process, text: text, remark: remark, kind: operation})
 	}
 	return len(t.lines) - 1
 }
@@ -153,12 +200,12 @@ func (t *Trace) Prints(process, text string) {
 	if stackHeading.MatchString(text) {
 		t.stackPrinter = process
 	}
-	t.output = append(t.output[max(0, len(t.output)-kept+1):], process+" "+state.Short(text))
+	t.output = append(t.output[max(0, len(t.output)-kept+1):], line{process: process, text: state.Short(text)})
 }
 
 // HasPrinted reports whether any of the last lines of output that the trace has kept contains text.
 func (t *Trace) HasPrinted(text string) bool {
-	return slices.ContainsFunc(t.output, func(line string) bool { return strings.Contains(line, text) })
+	return slices.ContainsFunc(t.output, func(l line) bool { return strings.Contains(l.text, text) })
 }
 
 // Waits sets why as the remark of the latest line of the given process, to show where the process
@@ -167,6 +214,7 @@ func (t *Trace) Waits(process, why string) {
 	for i := len(t.lines) - 1; i >= 0 && why != ""; i-- {
 		if t.lines[i].process == process {
 			t.lines[i].remark = why
+			t.lines[i].isInjected = false
 			return
 		}
 	}
@@ -187,11 +235,83 @@ func (t *Trace) Explain(err error) error {
 // String formats the trace as [Trace.Located] does, without positions in the source.
 func (t Trace) String() string { return t.Located(nil) }
 
-// Located formats the trace for a report, followed by the program's last output. Each statement or
-// call is shown with the position in the source that locate returns for its text; locate may be
-// nil. A long trace is cut down to the 20 lines on either side of each remark, and at its start and
-// end.
+// Located formats the trace for a report: the messages, the numbered events with the operations
+// that follow each, and the program's last output. Each statement or call is shown with the
+// position in the source that locate returns for its text; locate may be nil. Processes are named
+// only if there are several.
 func (t Trace) Located(locate func(text string) string) string {
+	lines := t.excerpt()
+	var processes []string
+	positions := make([]string, len(lines))
+	width := 0
+	for i, l := range slices.Concat(lines, t.output) {
+		if l.process != Nobody {
+			processes = addNew(processes, l.process)
+		}
+		if i < len(lines) && l.kind == operation && locate != nil {
+			positions[i] = locate(strings.TrimPrefix(l.text, OutsideTx))
+			width = max(width, len(positions[i]))
+		}
+	}
+	hasSeveral := len(processes) > 1
+	if width > 0 {
+		width += len("  ")
+	}
+
+	shown := slices.Clone(t.messages[max(0, len(t.messages)-shownMessages):])
+	number := 0
+	// current is the process that the latest numbered line is about.
+	current := Nobody
+	for i, l := range lines {
+		if l.count == 0 {
+			shown = append(shown, "   ...")
+			continue
+		}
+		isNumbered := l.kind == start || l.kind == delivery
+		if !isNumbered && l.process != current && (hasSeveral || number > 0) {
+			number++
+			goesOn := line{process: l.process, text: "goes on", kind: start}
+			shown = append(shown, fmt.Sprintf("%d. %s", number, goesOn.sentence(hasSeveral)))
+		}
+		current = l.process
+		text := "   " + l.sentence(hasSeveral)
+		switch {
+		case isNumbered:
+			number++
+			text = fmt.Sprintf("%d. %s", number, l.sentence(hasSeveral))
+		case l.kind == operation:
+			text = fmt.Sprintf("     %-*s%s", width, positions[i], state.Short(l.text))
+		}
+		shown = append(shown, text+l.suffix())
+	}
+
+	switch {
+	case len(t.output) == 0:
+	case t.Usual != nil:
+		shown = append(shown, "The program prints this only here:")
+	default:
+		shown = append(shown, "The last output of the program:")
+	}
+	for _, l := range t.output {
+		if hasSeveral {
+			l.text = l.process + ": " + l.text
+		}
+		shown = append(shown, "  "+l.text)
+	}
+	var b strings.Builder
+	for _, text := range shown {
+		b.WriteString(strings.ReplaceAll(text, "\n", " ") + "\n")
+	}
+	return b.String()
+}
+
+// shownMessages is the number of messages whose content a trace shows. They are the messages that
+// were delivered last, since the fault mostly hits one of them.
+const shownMessages = 10
+
+// excerpt returns the lines that a report shows: the 20 lines on either side of each remark, and at
+// the start and the end of the trace. A zero line stands for each gap.
+func (t Trace) excerpt() (lines []line) {
 	const context = 20
 	isShown := make([]bool, len(t.lines))
 	for i, l := range t.lines {
@@ -201,36 +321,46 @@ func (t Trace) Located(locate func(text string) string) string {
 			}
 		}
 	}
-	var b strings.Builder
 	for i, l := range t.lines {
-		if !isShown[i] {
-			if isShown[i-1] {
-				b.WriteString("    ...\n")
-			}
-			continue
+		if isShown[i] {
+			lines = append(lines, l)
+		} else if isShown[i-1] {
+			lines = append(lines, line{})
 		}
-		text := l.text
-		if l.isOperation {
-			text = "    " + state.Short(text)
-		}
-		fmt.Fprintf(&b, "  %s %s", l.process, strings.ReplaceAll(text, "\n", " "))
-		if l.count > 1 {
-			fmt.Fprintf(&b, " (%d times)", l.count)
-		}
-		if text := strings.TrimPrefix(l.text, OutsideTx); l.isOperation && locate != nil && locate(text) != "" {
-			b.WriteString("  [" + locate(text) + "]")
-		}
-		if l.remark != "" {
-			b.WriteString("   <-- " + l.remark)
-		}
-		b.WriteString("\n")
 	}
-	heading := "The last output of the program:"
-	if t.Usual != nil {
-		heading = "The program prints this only here:"
+	return lines
+}
+
+// sentence returns the text of an event or a delivery as a sentence. It names the process by its
+// letter only if namesProcess is true.
+func (l line) sentence(namesProcess bool) string {
+	text := l.text
+	switch {
+	case l.process == Nobody: // the text is a whole clause
+	case l.kind == delivery && namesProcess:
+		text = strings.Replace(text, " again", " again,", 1) + " to process " + l.process
+	case l.kind == delivery: // the text is a whole clause, and there is only one process
+	case namesProcess:
+		text = "process " + l.process + " " + text
+	default:
+		text = "the service " + text
 	}
-	if len(t.output) > 0 {
-		b.WriteString(heading + "\n  " + strings.Join(t.output, "\n  ") + "\n")
+	if !strings.Contains(text, ": ") { // no period follows a quoted error, statement or message
+		text += "."
 	}
-	return b.String()
+	return capitalized(text)
+}
+
+// suffix returns what follows the text of l in a report: how often it has occurred, and its remark.
+func (l line) suffix() (text string) {
+	if l.count > 1 {
+		text = fmt.Sprintf(" (%d times)", l.count)
+	}
+	switch {
+	case l.isInjected:
+		text += "   <-- injected fault: " + l.remark
+	case l.remark != "":
+		text += "   <-- " + l.remark
+	}
+	return text
 }

@@ -18,35 +18,44 @@ func TestTrace(t *testing.T) {
 			trace.Operation("A", "SELECT 1", "")
 			trace.Operation("B", "SELECT 1", "")
 			trace.Waits("A", "waits")
-		}, "  A     SELECT 1 (2 times)   <-- waits\n  B     SELECT 1\n"},
+		}, "1. Process A goes on.\n     SELECT 1 (2 times)   <-- waits\n2. Process B goes on.\n     SELECT 1\n"},
+		{"both deliveries of a duplicate are shown", func(trace *Trace) {
+			trace.Delivers("A", "message 1", "{}")
+			trace.IsDuplicateNext = true
+			trace.Delivers("A", "message 1", "{}")
+			trace.Begins(Nobody, "an hour passes", "")
+			trace.Operation("A", "COMMIT", "")
+		}, "Message 1 is {}.\n1. Message 1 is delivered.\n2. Message 1 is delivered again.   <-- injected fault: duplicate\n" +
+			"3. An hour passes.\n4. The service goes on.\n     COMMIT\n"},
 		{"a brief trace keeps remarks", func(trace *Trace) {
 			trace.IsBrief = true
 			trace.Operation("A", "BEGIN", "")
 			trace.Operation("A", "COMMIT", "FAILS")
-		}, "  A     COMMIT   <-- FAILS\n"},
+		}, "     COMMIT   <-- injected fault: FAILS\n"},
 		{
 			"a crash at once",
 			func(trace *Trace) { trace.Crashes("A", trace.Operation("A", "COMMIT", "CRASHES")) },
-			"  A     COMMIT   <-- CRASHES\n",
+			"     COMMIT   <-- injected fault: CRASHES\n",
 		},
 		{"a crash after more has happened", func(trace *Trace) {
 			line := trace.Operation("A", "COMMIT", "CRASHES")
 			trace.Event("A", "answers", "")
 			trace.Crashes("A", line)
-		}, "  A     COMMIT   <-- HANGS\n  A answers\n  A still has no response to the operation that hangs   <-- the process CRASHES\n"},
+		}, "     COMMIT   <-- injected fault: HANGS\n   The service answers.\n" +
+			"   The service still has no response to the operation that hangs.   <-- injected fault: the process CRASHES\n"},
 		{"usual output is left out", func(trace *Trace) {
 			var faultFree Trace
 			faultFree.Prints("A", "10:00:01 handles m1")
 			trace.Usual = faultFree.Printed
 			trace.Prints("A", "10:00:07 handles m2")
 			trace.Prints("A", "gives up")
-		}, "The program prints this only here:\n  A gives up\n"},
+		}, "The program prints this only here:\n  gives up\n"},
 		{"output has no colors and no stacks", func(trace *Trace) {
 			for _, line := range []string{"\x1b[31mpanic:\tno\x1b[0m", " ", "goroutine 1 [running]:", "main.main()"} {
 				trace.Prints("A", line)
 			}
 			trace.Prints("B", "starts")
-		}, "The last output of the program:\n  A panic: no\n  A goroutine 1 [running]:\n  B starts\n"},
+		}, "The last output of the program:\n  A: panic: no\n  A: goroutine 1 [running]:\n  B: starts\n"},
 	} {
 		var trace Trace
 		test.record(&trace)
@@ -62,7 +71,7 @@ func TestLongTrace(t *testing.T) {
 		trace.Event("A", fmt.Sprint(i), map[int]string{100: "FAILS"}[i])
 		trace.Prints("A", fmt.Sprintf("<%d>", i))
 	}
-	for _, want := range []string{"A 20\n    ...\n  A 80\n", "A 120\n    ...\n  A 179\n", "program:\n  A <188>\n"} {
+	for _, want := range []string{" 20.\n   ...\n   The service 80.\n", " 120.\n   ...\n   The service 179.\n", "program:\n  <188>\n"} {
 		if !strings.Contains(trace.String(), want) {
 			t.Errorf("no %q in\n%s", want, trace)
 		}
@@ -83,6 +92,6 @@ func TestExplain(t *testing.T) {
 	expect("it fails|")
 	trace.Prints("A", "no")
 	expect("it fails.\nThe last output")
-	trace.Event("A", "starts", "")
-	expect("without any fault, it fails.\nWhat happened:\n  A starts")
+	trace.Begins("A", "starts", "")
+	expect("without any fault, it fails.\nWhat happened:\n1. The service starts.")
 }

@@ -167,6 +167,12 @@ func (o Operation) IsHTTP() bool {
 // IsOutgoing reports whether o is a publish or an HTTP write, whose effect no rollback can undo.
 func (o Operation) IsOutgoing() bool { return o.Kind == Publish || o.Kind == HTTPWrite }
 
+// IsDelete reports whether o is an SQL statement or a Redis command that does nothing but remove
+// data.
+func (o Operation) IsDelete() bool {
+	return o.Kind == Write && slices.Contains([]string{"DELETE", "DEL", "UNLINK", "HDEL", "SREM", "ZREM", "LREM"}, o.Name.Verb)
+}
+
 // IsTxControl reports whether o begins, commits or rolls back a transaction.
 func (o Operation) IsTxControl() bool {
 	return o.Kind == Begin || o.Kind == Commit || o.Kind == Rollback

@@ -97,6 +97,10 @@ type Store interface {
 	// an entry too.
 	Rows() (map[string][]string, error)
 
+	// UniqueKeys returns the columns of each primary or unique key, by the table's name. It leaves
+	// out keys on expressions.
+	UniqueKeys() (map[string][][]string, error)
+
 	// Freeze marks the end of the test's setup of the store. Nothing uses the store afterwards, and
 	// each run starts from a Copy.
 	Freeze() error

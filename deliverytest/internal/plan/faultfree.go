@@ -157,6 +157,31 @@ func faultTargets(operations []op.Operation) (chosen []op.Operation) {
 	return chosen
 }
 
+// SilentMessages returns a sentence for each message that has published nothing, although another
+// message has made the same statements and has published. The service may have lost an event without
+// any fault, as a producer does that hangs after its first message.
+func (run *FaultFreeRun) SilentMessages(m Method) (notes []string) {
+	publishes := func(w Work) bool { return slices.ContainsFunc(slices.Concat(w.Handler, w.Relay), op.Is(op.Publish)) }
+	statements := func(w Work) (shapes []string) {
+		for _, o := range w.Handler {
+			if o.IsStatement() {
+				shapes = append(shapes, o.Shape)
+			}
+		}
+		return shapes
+	}
+	for i, silent := range run.Works {
+		other := slices.IndexFunc(run.Works, func(w Work) bool {
+			return publishes(w) && slices.Equal(statements(w), statements(silent))
+		})
+		if !publishes(silent) && other >= 0 {
+			notes = append(notes, fmt.Sprintf("%s makes the same statements as %s, but only %[2]s publishes",
+				m.NameOf(i), m.NameOf(other)))
+		}
+	}
+	return notes
+}
+
 // staysInOrder reports whether the broker guarantees that one consumer gets the messages i and j
 // one after the other, as Kafka does for messages with the same topic and key. Such messages cannot
 // race.

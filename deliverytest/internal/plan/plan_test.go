@@ -104,26 +104,25 @@ func TestScenarios(t *testing.T) {
 		note string
 	}{
 		{name: "a transaction", method: Messages, run: inProcessRun(1, []string{"BEGIN", "UPDATE a", "COMMIT"}), want: `
-			1/duplicate
-			1/duplicate race at COMMIT
-			1/crash at BEGIN; 1/failure at BEGIN; 1/outage at BEGIN
-			1/crash at UPDATE a; 1/failure at UPDATE a; 1/outage at UPDATE a
-			1/crash at COMMIT; 1/failure at COMMIT; 1/outage at COMMIT
-			1/crash at acknowledgement; 1/late answer at COMMIT`},
+			1/duplicate; 1/duplicate race at COMMIT; 1/crash at BEGIN; 1/failure at BEGIN; 1/outage at BEGIN
+			1/crash at UPDATE a; 1/failure at UPDATE a; 1/outage at UPDATE a; 1/crash at COMMIT; 1/failure at COMMIT
+			1/outage at COMMIT; 1/late answer at COMMIT; 1/crash at acknowledgement`},
 		{name: "two messages", method: Messages, run: inProcessRun(2, []string{"UPDATE a"}), want: `
 			1/duplicate; 1/late duplicate; 1/duplicate race within UPDATE a
 			2/duplicate; 2/duplicate race within UPDATE a
-			messages 1 and 2/race within UPDATE a; messages 2 and 1/race within UPDATE a
-			1/crash at UPDATE a; 1/failure at UPDATE a; 1/outage at UPDATE a; 1/crash at acknowledgement
-			2/crash at UPDATE a; 2/failure at UPDATE a; 2/outage at UPDATE a; 2/crash at acknowledgement
-			1/late answer at UPDATE a; 2/late answer at UPDATE a`},
+			messages 1 and 2/race within UPDATE a
+			messages 2 and 1/race within UPDATE a
+			1/crash at UPDATE a; 1/failure at UPDATE a; 1/outage at UPDATE a; 1/late answer at UPDATE a
+			1/crash at acknowledgement
+			2/crash at UPDATE a; 2/failure at UPDATE a; 2/outage at UPDATE a; 2/late answer at UPDATE a
+			2/crash at acknowledgement`},
 		{name: "the risks of a publish", method: Requests, run: inProcessRun(1, []string{"publish unconfirmed", "publish transient", "publish foreign"}), want: `
 			request 1/crash at publish unconfirmed; request 1/no confirmation at publish unconfirmed
 			request 1/crash at publish transient; request 1/failure at publish transient
-			request 1/outage at publish transient; request 1/broker restart at publish transient
-			request 1/crash at publish foreign; request 1/failure at publish foreign
-			request 1/outage at publish foreign; request 1/no queue at publish foreign
-			request 1/late answer at publish transient; request 1/late answer at publish foreign`},
+			request 1/outage at publish transient; request 1/late answer at publish transient
+			request 1/broker restart at publish transient; request 1/crash at publish foreign
+			request 1/failure at publish foreign; request 1/outage at publish foreign
+			request 1/late answer at publish foreign; request 1/no queue at publish foreign`},
 		{name: "a relay", method: Requests, run: inProcessRun(1, nil, "SELECT outbox", "publish unconfirmed"), want: `
 			request 1/crash at relay SELECT outbox; request 1/failure at relay SELECT outbox; request 1/outage at relay SELECT outbox
 			request 1/crash at relay publish unconfirmed; request 1/no confirmation at relay publish unconfirmed
@@ -136,35 +135,35 @@ func TestScenarios(t *testing.T) {
 			messages 2 and 1/race at SELECT a (4)`},
 		{name: "a lock without an owner", method: AnyOrder, run: inProcessRun(2, []string{"SELECT a", "SETNX k", "SELECT b", "DEL k", "SETNX l", "SELECT c"}), want: `
 			messages 2 1/order
-			messages 1 and 2/race at SETNX k; messages 1 and 2/race at SELECT b; messages 1 and 2/race at DEL k; messages 1 and 2/race at SETNX l; messages 1 and 2/race at SELECT c
-			messages 2 and 1/race at SETNX k; messages 2 and 1/race at SELECT b; messages 2 and 1/race at DEL k; messages 2 and 1/race at SETNX l; messages 2 and 1/race at SELECT c
-			messages 1 and 2/expired lock at SELECT b; messages 2 and 1/expired lock at SELECT b`},
+			messages 1 and 2/race at SETNX k; messages 1 and 2/race at SELECT b; messages 1 and 2/expired lock at SELECT b
+			messages 1 and 2/race at DEL k; messages 1 and 2/race at SETNX l; messages 1 and 2/race at SELECT c
+			messages 2 and 1/race at SETNX k; messages 2 and 1/race at SELECT b; messages 2 and 1/expired lock at SELECT b
+			messages 2 and 1/race at DEL k; messages 2 and 1/race at SETNX l; messages 2 and 1/race at SELECT c`},
 		{name: "orders", method: AnyOrder, run: inProcessRun(3, nil), want: `
 			messages 2 1/order; messages 1 3 2/order; messages 3 1 2/order; messages 2 3 1/order; messages 3 2 1/order`},
 		{name: "each message of a program gets its faults, and one key stays in order", method: Messages, run: endToEndRun(2, &op.Delivery{Log: "t", Key: "k", Body: "{}"}, "SELECT a", "UPDATE a", ack), want: `
 			1/duplicate; 1/late duplicate; 1/duplicate race at UPDATE a; 1/duplicate race within UPDATE a
 			2/duplicate; 2/duplicate race at UPDATE a; 2/duplicate race within UPDATE a
 			1/crash at SELECT a; 1/failure at SELECT a; 1/outage at SELECT a; 1/crash at UPDATE a; 1/failure at UPDATE a
-			1/crash at acknowledgement; 1/overtaking at SELECT a
+			1/late answer at UPDATE a; 1/crash at acknowledgement; 1/overtaking at SELECT a
 			2/crash at SELECT a; 2/failure at SELECT a; 2/outage at SELECT a; 2/crash at UPDATE a; 2/failure at UPDATE a
-			2/crash at acknowledgement
-			1/late answer at UPDATE a
-			2/late answer at UPDATE a
+			2/late answer at UPDATE a; 2/crash at acknowledgement
 			backlog/backlog at SELECT a; backlog/failure at SELECT a; backlog/shutdown at SELECT a
 			backlog/unreadable message
 			2/rebalance`},
 		{name: "the relay of a program", method: Requests, run: endToEndRun(2, nil, ack, "poll SELECT statistics", "poll SELECT outbox", "publish t", "acknowledgement of t"), want: `
 			request 1/failure at poll SELECT outbox; request 1/crash at publish t; request 1/failure at publish t
-			request 1/outage at publish t; request 1/crash at acknowledgement of t; request 1/overtaking at publish t
+			request 1/outage at publish t; request 1/late answer at publish t; request 1/crash at acknowledgement of t
+			request 1/overtaking at publish t
 			request 2/failure at poll SELECT outbox; request 2/crash at publish t; request 2/failure at publish t
-			request 2/outage at publish t; request 2/crash at acknowledgement of t
-			request 1/two relays at publish t; request 1/late answer at publish t
-			request 2/late answer at publish t
+			request 2/outage at publish t; request 2/late answer at publish t; request 2/crash at acknowledgement of t
+			request 1/two relays at publish t
 			relay's backlog/failure at publish t; relay's backlog/failure at publish t (2)
 			relay's backlog/shutdown at publish t`},
 		{name: "an early acknowledgement", method: Messages, run: endToEndRun(1, &op.Delivery{}, ack, "UPDATE a"), want: `
-			1/crash at UPDATE a; 1/failure at UPDATE a; 1/outage at UPDATE a; 1/crash at acknowledgement; 1/duplicate; 1/late answer at UPDATE a`,
-			note: `the program acknowledges before its work or not at all, so that nothing shows when a replica is done. These races are left out: "duplicate race"`},
+			1/crash at UPDATE a; 1/failure at UPDATE a; 1/outage at UPDATE a; 1/late answer at UPDATE a
+			1/crash at acknowledgement; 1/duplicate`,
+			note: "the program acknowledges before its work or not at all, so that nothing shows when a replica is done. These races are left out: \"duplicate race\""},
 		{name: "no acknowledgement", method: Messages, run: endToEndRun(2, &op.Delivery{}, "SELECT a"), want: `
 			1/crash at SELECT a; 1/failure at SELECT a; 1/outage at SELECT a
 			2/crash at SELECT a; 2/failure at SELECT a; 2/outage at SELECT a
@@ -173,7 +172,8 @@ func TestScenarios(t *testing.T) {
 			note: "no backlog, shutdown or cut connection is tried, since those need an acknowledgement after the work"},
 		{name: "a fallback relay", method: Requests, run: fallback, want: `
 			request 1/crash at publish t; request 1/failure at publish t; request 1/outage at publish t
-			request 1 after a failure/crash at relay publish t; request 1 after a failure/failure at relay publish t; request 1/late answer at publish t`},
+			request 1/late answer at publish t
+			request 1 after a failure/crash at relay publish t; request 1 after a failure/failure at relay publish t`},
 		{name: "no signals", method: Messages, run: noSignals, want: `
 			1/duplicate; 1/late duplicate
 			2/duplicate
@@ -184,8 +184,9 @@ func TestScenarios(t *testing.T) {
 			2/cut connection`,
 			note: "this system has no SIGTERM, so that no shutdown is tried"},
 		{name: "a fixed port", method: Messages, run: fixedPort, want: `
-			1/duplicate; 1/crash at UPDATE a; 1/failure at UPDATE a; 1/outage at UPDATE a; 1/crash at acknowledgement; 1/late answer at UPDATE a`,
-			note: `the program has the fixed port 8080, so that one process runs at a time. To avoid that, take its address from Process.Addr before Run. These races are left out: "duplicate race"`},
+			1/duplicate; 1/crash at UPDATE a; 1/failure at UPDATE a; 1/outage at UPDATE a; 1/late answer at UPDATE a
+			1/crash at acknowledgement`,
+			note: "the program has the fixed port 8080, so that one process runs at a time. To avoid that, take its address from Process.Addr before Run. These races are left out: \"duplicate race\""},
 	} {
 		var got, want []string
 		scenarios, notes := Scenarios(test.method, test.run)

@@ -32,14 +32,9 @@ func (p planner) consumerBacklogs() (scenarios []*Scenario) {
 	if first.Delivery == nil || second.Delivery == nil || at < 0 {
 		return nil
 	}
-	// With a backlog, it is left to chance which message the program takes first, and a message
-	// that fails may be redelivered together with the other message. These scenarios can therefore
-	// show the wrong results of duplicates, races and crashes.
-	repeats := []*fault.Kind{fault.Duplicate, fault.DuplicateRace, fault.Race, fault.Overtaking, fault.Crash}
 	add := func(kind *fault.Kind, when string, messages ...int) {
 		scenarios = append(scenarios, &Scenario{
 			Kind:     kind,
-			Repeats:  repeats,
 			Subject:  "backlog",
 			When:     fmt.Sprintf(when, first.Handler[at].ID()),
 			Script:   Backlog,
@@ -73,15 +68,20 @@ func (p planner) relayBacklogs() (scenarios []*Scenario) {
 	}
 	o := p.Works[0].Relay[firstOutgoing(p.Works[0])]
 	add := func(kind *fault.Kind, id op.ID, when string) {
-		scenarios = append(scenarios, &Scenario{
+		s := &Scenario{
 			Kind:     kind,
-			Repeats:  []*fault.Kind{fault.Crash},
 			Subject:  "relay's backlog",
 			When:     fmt.Sprintf("the rows of %s and %s wait for the relay, and "+when, p.NameOf(0), p.NameOf(1), id),
 			Script:   RelayBacklog,
 			Messages: []int{0, 1},
 			Faults:   []fault.Fault{{Kind: kind, Message: 1, Operation: id, IsOptional: true}},
-		})
+		}
+		if kind.GivesError() {
+			// A relay that sorts two rows by a random ID has the right order in every second run.
+			// It passes the ten runs of the two scenarios with a failure once in a thousand times.
+			s.ExtraRuns = 4
+		}
+		scenarios = append(scenarios, s)
 	}
 	if fault.Failure.Fits(o) {
 		add(fault.Failure, o.ID(), "%s fails once")

@@ -23,9 +23,6 @@ type Scenario struct {
 	Subject string
 	// When is a clause that describes the scenario, such as "message 1 comes twice".
 	When string
-	// Repeats lists further kinds of fault that can expose the same bugs as this scenario, beside
-	// the kinds in [fault.Kind.Repeats]. See [Scenario.RepeatedKinds].
-	Repeats []*fault.Kind
 	// Script selects how the test delivers the scenario's messages: for example twice, in another
 	// order, or to two replicas at once.
 	Script Script
@@ -43,6 +40,9 @@ type Scenario struct {
 	// the same statement or call fails only once. If the service does not use the server again
 	// after that single failure, the outage would show nothing new, and is skipped.
 	Shorter *Scenario
+	// ExtraRuns is how many more times than once the scenario is run, because chance decides what
+	// the service does in it. The scenario passes only if each run does.
+	ExtraRuns int
 	// IsLong is true if the run is expected to be slow, because it must wait for the program's
 	// backoff.
 	IsLong bool
@@ -93,12 +93,6 @@ const (
 	// program's port is open.
 	FirstRequest
 )
-
-// RepeatedKinds returns the other kinds of fault that can cause the same wrong results as s. For
-// example, a backlog may happen to redeliver a message, and then shows the same wrong result as a
-// duplicate. A wrong result that the test tolerates under one of these kinds is also tolerated in
-// s, so s is judged after the scenarios of these kinds.
-func (s *Scenario) RepeatedKinds() []*fault.Kind { return slices.Concat(s.Kind.Repeats, s.Repeats) }
 
 // KeepsOrder reports whether s delivers each message for the first time in the test's order, and
 // only after the preceding message has been handled.
@@ -166,12 +160,6 @@ func Scenarios(method Method, run *FaultFreeRun) (scenarios []*Scenario, notes [
 	default:
 		scenarios = slices.Concat(p.outOfOrderMessages(), p.races())
 	}
-	// A scenario that can show the same wrong result as another kind of fault, as a backlog can
-	// with a duplicate, goes last. Whether it passes depends on which wrong results the test has
-	// tolerated for that other kind.
-	slices.SortStableFunc(scenarios, func(a, b *Scenario) int {
-		return min(1, len(a.RepeatedKinds())) - min(1, len(b.RepeatedKinds()))
-	})
 	injectsFaults := method == Messages || method == Requests
 	if run.LacksSignals && injectsFaults {
 		notes = append(notes, "this system has no SIGTERM, so that no shutdown is tried")
@@ -234,7 +222,6 @@ func withPauses(s Scenario, operations []op.Operation) (scenarios []*Scenario) {
 			if lock := ownerlessLockAt(o, operations); lock != "" {
 				expired := add(fault.ExpiredLock, o)
 				expired.Kind = fault.ExpiredLock
-				expired.Repeats = []*fault.Kind{s.Kind}
 				expired.Faults[0].Lock = lock
 				expired.When += ", and a third deletes their lock, which has no owner"
 			}

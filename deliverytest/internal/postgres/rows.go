@@ -39,6 +39,22 @@ func (d *database) Rows() (map[string][]string, error) {
 	}
 }
 
+// UniqueKeys implements [op.Store].
+func (d *database) UniqueKeys() (map[string][][]string, error) {
+	const query = `
+		SELECT indrelid::regclass::text,
+			ARRAY(SELECT attname::text FROM pg_attribute WHERE attrelid = indrelid AND attnum = ANY(indkey))
+		FROM pg_index WHERE indisunique AND indexprs IS NULL AND indrelid IN (` + userTables + `)`
+	keys := map[string][][]string{}
+	return keys, eachRow(d.db, query, func(rows *sql.Rows) error {
+		var table relation
+		var columns []string
+		err := rows.Scan(&table.name, pq.Array(&columns))
+		keys[table.source()] = append(keys[table.source()], columns)
+		return err
+	})
+}
+
 // inSnapshot calls f in a REPEATABLE READ transaction, which it rolls back unless f commits. The
 // transaction waits at most 100 ms for a lock. It so gives up before the server could detect a
 // deadlock and abort one of the service's transactions.

@@ -14,7 +14,7 @@ func FuzzAddFile(f *testing.F) {
 	seeds := []string{"'a--b' /* c */\n\tFROM t -- d", "$$'$$ # it's", "const a = `SELECT 1`\n//line b.go:7\n\"UPDATE \\x"}
 	fuzztest.Run(f, seeds, func(t *testing.T, text string) {
 		sql := "SELECT 1 " + text
-		x := &Index{lines: map[string]string{}}
+		x := &Index{lines: map[string]position{}}
 		x.addFile("a.go", []byte("package a\n\nconst a = "+strconv.Quote(sql)))
 		for _, tokens := range []sqlscan.Tokens{sqlscan.Postgres(sql).WithBodies(), sqlscan.MySQL(sql, sqlscan.BackslashEscapes)} {
 			if got := x.Locate(tokens.OneLine()); got != "a.go:3" {

@@ -4,6 +4,7 @@ package source
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"go/scanner"
 	"go/token"
@@ -27,9 +28,9 @@ import (
 type Index struct {
 	// mu guards the fields below.
 	mu sync.Mutex
-	// lines maps the text of an SQL statement or another traced call to its position, such as
-	// "store.go:12". The position is "" if the text occurs on several lines.
-	lines map[string]string
+	// lines maps the text of an SQL statement or another traced call to its position. The position
+	// is zero if the text occurs on several lines.
+	lines map[string]position
 	// modules has a key for the root directory of each module. The value is true once the module
 	// has been read.
 	modules map[string]bool
@@ -40,10 +41,19 @@ type Index struct {
 	isInCode map[string]bool
 }
 
+// A position is a line in a Go file.
+type position struct {
+	// file is the file's path with slashes. It is absolute, or starts with the path of its module if
+	// the test was built with -trimpath.
+	file string
+	// line is the number of the line, counted from 1.
+	line int
+}
+
 // NewIndex returns an index of the running test binary, and of the Go module that contains the
 // directory dir.
 func NewIndex(dir string) *Index {
-	x := &Index{lines: map[string]string{}, modules: map[string]bool{}, isInCode: map[string]bool{}}
+	x := &Index{lines: map[string]position{}, modules: map[string]bool{}, isInCode: map[string]bool{}}
 	if test, err := os.Executable(); err == nil {
 		x.binaries = []string{test}
 	}
@@ -124,16 +134,16 @@ func (x *Index) AddCall(text string) {
 // add records a source position for the text of an SQL statement or another traced call. If the
 // text already has another position, add marks the text as ambiguous. The caller must hold x.mu.
 func (x *Index) add(text, file string, line int) {
-	at := fmt.Sprintf("%s:%d", filepath.Base(file), line)
+	at := position{filepath.ToSlash(file), line}
 	if earlier, isKnown := x.lines[text]; isKnown && earlier != at {
-		at = ""
+		at = position{}
 	}
 	x.lines[text] = at
 }
 
-// Locate returns the position, such as "store.go:12", of the code that makes the SQL statement or
-// other traced call with the given text. It returns "" if the index has no position, or several
-// positions, for the text.
+// Locate returns the position, such as "orders/store.go:12", of the code that makes the SQL
+// statement or other traced call with the given text. The path is relative to the root of the
+// file's module. Locate returns "" if the index has no position, or several positions, for the text.
 func (x *Index) Locate(text string) string {
 	x.mu.Lock()
 	defer x.mu.Unlock()
@@ -143,7 +153,28 @@ func (x *Index) Locate(text string) string {
 			x.read(dir)
 		}
 	}
-	return x.lines[text]
+	at := x.lines[text]
+	if at.file == "" {
+		return ""
+	}
+	return fmt.Sprintf("%s:%d", x.inModule(at.file), at.line)
+}
+
+// inModule returns the longest end of the path file that names a file in one of the modules, or
+// else the last element of the path. The caller must hold x.mu.
+func (x *Index) inModule(file string) string {
+	for {
+		for root := range x.modules {
+			if _, err := os.Stat(filepath.Join(root, file)); err == nil {
+				return file
+			}
+		}
+		_, rest, hasDir := strings.Cut(file, "/")
+		if !hasDir {
+			return file
+		}
+		file = rest
+	}
 }
 
 // statement matches the start of the SQL statements that the index keeps.
@@ -177,14 +208,21 @@ func (x *Index) read(root string) {
 }
 
 // addFile records the positions of the SQL statements among the string literals of a Go file.
+// Literals that are joined by + count as one string.
 func (x *Index) addFile(name string, code []byte) {
 	file := token.NewFileSet().AddFile(name, -1, len(code))
 	var s scanner.Scanner
 	s.Init(file, code, nil, 0)
+	text, line := "", 0
 	for at, kind, literal := s.Scan(); kind != token.EOF; at, kind, literal = s.Scan() {
-		if kind == token.STRING {
-			text, _ := strconv.Unquote(literal) // an invalid literal gives ""
-			x.addStatement(text, name, file.Line(at))
+		switch {
+		case kind == token.STRING:
+			part, _ := strconv.Unquote(literal) // an invalid literal gives ""
+			text += part
+			line = cmp.Or(line, file.Line(at))
+		case kind != token.ADD && line != 0:
+			x.addStatement(text, name, line)
+			text, line = "", 0
 		}
 	}
 }

@@ -12,8 +12,12 @@ func TestLocate(t *testing.T) {
 	for name, text := range map[string]string{
 		"go.mod": "module m",
 		"a.go":   "package m\n\nconst a = `-- name: A\nUPDATE a\n\tSET n = 1`\nconst b = \"SELECT b\"",
+		"c/c.go": "package c\nconst c = \"DELETE FROM c \" +\n\"WHERE n = 1\"",
 		"b.go":   "package m\nconst c = \"SELECT b\"",
 	} {
+		if err := os.MkdirAll(filepath.Join(dir, "c"), 0o777); err != nil {
+			t.Fatal(err)
+		}
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o666); err != nil {
 			t.Fatal(err)
 		}
@@ -22,5 +26,8 @@ func TestLocate(t *testing.T) {
 	func() { x.AddCall("cache SET") }()
 	if a, b, call := x.Locate("UPDATE a SET n = 1"), x.Locate("SELECT b"), x.Locate("cache SET"); a != "a.go:3" || b != "" || !strings.HasPrefix(call, "source_test.go:") {
 		t.Errorf("got %q, %q and %q", a, b, call)
+	}
+	if got := x.Locate("DELETE FROM c WHERE n = 1"); got != "c/c.go:2" {
+		t.Errorf("got %q for a statement in two literals in a subdirectory", got)
 	}
 }

@@ -6,8 +6,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-
-	"github.com/deliverylint/deliverylint/deliverytest/internal/words"
 )
 
 // A Kind is a way in which the final state of a run can differ from the expected state.
@@ -41,20 +39,14 @@ type Difference struct {
 	// Want is the expected value of a changed field, as JSON. It is empty if the field should be
 	// absent, or if the difference is that the field refers to the wrong row by a generated ID.
 	Want string
-	// HasID is true for a duplicate message that carries some ID by which a consumer could
-	// deduplicate it.
-	HasID bool
-	// HasNamedID is true if HasID is true and a field of the duplicate is named like a message ID,
-	// such as "event_id".
-	HasNamedID bool
-	// Expires is true for an extra row that its store will delete after a while, such as a Redis
-	// key with a time to live.
-	Expires bool
+	// ID says by what a consumer could recognize the duplicate, if Kind is Duplicate.
+	ID IDKind
 	// Name identifies the difference without its values, such as "orders.status" or "extra orders".
 	// Users store these names in calls of Service.Accept, to tolerate a difference, so the names
 	// must not change.
 	Name string
-	// Text describes the difference in a report, such as `orders.cents is 900, but should be 450`.
+	// Text describes the difference in a report, such as `orders.cents where id = "o1": got 900,
+	// want 450`.
 	Text string
 }
 
@@ -77,6 +69,10 @@ func (d Difference) Pattern() string {
 	}
 	return strings.TrimSuffix(d.Source+"."+strings.Join(names, "."), ".")
 }
+
+// IsLacking reports whether d is an expected effect that has not happened: a missing row or message,
+// or a field without its expected value.
+func (d Difference) IsLacking() bool { return d.Kind == Missing || d.Kind == Changed }
 
 // IsHeader reports whether the field that differs is a message header.
 func (d Difference) IsHeader() bool { return strings.HasPrefix(d.Field, headerPrefix) }
@@ -104,23 +100,15 @@ func timeOf(literal string) (timestamp, bool) {
 	return timestamp{}, false
 }
 
-// isWithin reports whether a JSON literal is the placeholder of a time, such as "<now+2h>", whose
-// offset from the present is at most d in either direction.
-func isWithin(literal string, d time.Duration) bool {
-	offset, _, ok := offsetOf(unquote(literal))
-	return ok && offset.Abs() <= d
-}
-
-// IsTime reports whether d is a changed time field in which one side is the present time, and the
-// other side is a fixed time or is empty.
+// IsTime reports whether d is a changed field that holds a time, in the actual or in the expected
+// state.
 func (d Difference) IsTime() bool {
-	isOther := func(literal string) bool { _, ok := timeOf(literal); return ok || isBlank(literal) }
-	return isWithin(d.Got, 0) && isOther(d.Want) || isWithin(d.Want, 0) && isOther(d.Got)
+	return slices.ContainsFunc([]string{d.Got, d.Want}, func(literal string) bool {
+		_, _, isPlaceholder := offsetOf(unquote(literal))
+		_, isTime := timeOf(literal)
+		return isPlaceholder || isTime
+	})
 }
-
-// IsDelay reports whether d is a changed time field whose actual and expected values are both
-// computed from the current time, and are within a day of the present.
-func (d Difference) IsDelay() bool { return isWithin(d.Got, day) && isWithin(d.Want, day) }
 
 // Diff returns the differences between the expected snapshot want and the actual snapshot got,
 // after replacing generated values, such as IDs, by placeholders such as <new orders.id>. The list
@@ -139,12 +127,15 @@ func (ph *Placeholders) diff(want, got Snapshot) []Difference {
 	a, b := ph.split(want), ph.split(got)
 	matchTimes(a, b)
 	rendered := render(b, ownPlaceholder)
-	duplicates := map[entryKey][]bool{}
-	for _, i := range duplicatesIn(b) {
-		k := withoutNumbers(rendered[i : i+1])[0].key()
-		duplicates[k] = append(duplicates[k], ph.hasID(b[i], got))
+	duplicates := map[entryKey][]IDKind{}
+	originals := originalsOf(b)
+	for i, original := range originals {
+		if original != i {
+			k := withoutNumbers(rendered[i : i+1])[0].key()
+			duplicates[k] = append(duplicates[k], ph.idOf(b, originals, i))
+		}
 	}
-	return diff(render(a, ownPlaceholder), rendered, duplicates)
+	return ph.compare(render(a, ownPlaceholder), rendered, duplicates)
 }
 
 // An entryKey is a form of a table row, message or HTTP call (an [Entry]) that can be a map key.
@@ -197,27 +188,24 @@ func subtract(a, b Snapshot) (onlyA, onlyB Snapshot) {
 	return onlyA, onlyB
 }
 
-// diff returns the differences between two snapshots whose generated values are already replaced by
-// placeholders. For each message or HTTP call in got that repeats an earlier one, duplicates has
-// one boolean under the entry's key, which says whether the duplicate carries an ID.
-func diff(want, got Snapshot, duplicates map[entryKey][]bool) []Difference {
-	missing, surplus := subtract(withoutNumbers(want), withoutNumbers(got))
+// compare returns the differences between two snapshots whose generated values are already replaced
+// by placeholders. For each message or HTTP call in got that repeats an earlier one, duplicates has
+// one element under the entry's key, which says what kind of ID the duplicate carries.
+func (ph *Placeholders) compare(want, got Snapshot, duplicates map[entryKey][]IDKind) []Difference {
 	list := misplacedIDs(want, got)
+	want = withoutNumbers(want)
+	missing, surplus := subtract(want, withoutNumbers(got))
 	var extra Snapshot
 	for _, e := range surplus {
 		if k := e.key(); len(duplicates[k]) > 0 {
-			kind, name, _ := strings.Cut(e.Source, ":")
-			d := Difference{
+			_, name, _ := strings.Cut(e.Source, ":")
+			list = append(list, Difference{
 				Kind:   Duplicate,
 				Source: e.Source,
+				ID:     duplicates[k][0],
 				Name:   "copies of " + name,
-				Text:   describe(e, "", "gets a second copy of", "takes effect twice with"),
-			}
-			// HasID stays false for an HTTP call, because an API deduplicates only by an
-			// idempotency key and not by any other ID in the request.
-			d.HasID = duplicates[k][0] && kind+":" == TopicPrefix
-			d.HasNamedID = d.HasID && slices.ContainsFunc(sortedKeys(e.Row), words.MessageID.MatchString)
-			list = append(list, d)
+				Text:   ph.describe(Duplicate, e, want),
+			})
 			duplicates[k] = duplicates[k][1:]
 		} else {
 			extra = append(extra, e)
@@ -230,7 +218,7 @@ func diff(want, got Snapshot, duplicates map[entryKey][]bool) []Difference {
 				Kind:   Missing,
 				Source: e.Source,
 				Name:   "missing " + e.Source,
-				Text:   describe(e, "lacks", "never gets", "never takes effect with"),
+				Text:   ph.describe(Missing, e, want),
 			})
 			continue
 		}
@@ -243,42 +231,25 @@ func diff(want, got Snapshot, duplicates map[entryKey][]bool) []Difference {
 				Want:   e.Row[field],
 				Name:   e.Source + "." + field,
 			}
-			d.Text = fmt.Sprintf("%s is %s, but should be %s",
-				d.Name, Short(cmp.Or(d.Got, "absent")), Short(cmp.Or(d.Want, "absent")))
-			if e.stateKey() != "" {
-				d.Text += ", at the key " + Short(e.stateKey())
-			}
+			d.Text = ph.describeChange(d, e, fields)
 			list = append(list, d)
 		}
 		extra = slices.Delete(extra, i, i+1)
 	}
 	for _, e := range extra {
 		list = append(list, Difference{
-			Kind:    Extra,
-			Source:  e.Source,
-			Expires: e.Row[ExpiresField] != "",
-			Name:    "extra " + e.Source,
-			Text:    describe(e, "has the extra row", "gets the extra message", "also takes effect with"),
+			Kind:   Extra,
+			Source: e.Source,
+			Name:   "extra " + e.Source,
+			Text:   ph.describe(Extra, e, want),
 		})
 	}
 	rank := func(d Difference) string {
 		followsFromRow := strings.HasPrefix(d.Got, `"<new `) && strings.HasPrefix(d.Want, `"<new `)
-		return fmt.Sprint(followsFromRow, !isSent(d.Source), IsInbox(d.Source), d.Source)
+		return fmt.Sprint(followsFromRow, !IsSent(d.Source), IsInbox(d.Source), d.Source)
 	}
 	slices.SortStableFunc(list, func(a, b Difference) int { return cmp.Compare(rank(a), rank(b)) })
 	return list
-}
-
-// describe returns a clause about e for a report, such as `orders lacks {"id": 1}`. Its verb is
-// ofTopic for a message, ofCall for an HTTP call, and ofTable for any other entry.
-func describe(e Entry, ofTable, ofTopic, ofCall string) string {
-	if call, ok := strings.CutPrefix(e.Source, CallPrefix); ok {
-		return fmt.Sprintf("the call %s %s %s", call, ofCall, Short(e.Row.String()))
-	}
-	if topic, ok := strings.CutPrefix(e.Source, TopicPrefix); ok {
-		return fmt.Sprintf("the topic %s %s %s", topic, ofTopic, Short(e.Row.String()))
-	}
-	return fmt.Sprintf("%s %s %s", e.Source, ofTable, Short(e.Row.String()))
 }
 
 // nearest finds the candidate that is most likely a changed version of e: the row or message of the
@@ -317,17 +288,8 @@ func nearest(e Entry, candidates Snapshot) (best int, fields []string) {
 // stateKey returns the key of e, as JSON, if e is an element of an in-memory map or of a key-value
 // store such as Redis. It returns "" for any other entry.
 func (e Entry) stateKey() string {
-	if !isSent(e.Source) && strings.Contains(e.Source, ":") {
+	if !IsSent(e.Source) && strings.Contains(e.Source, ":") {
 		return e.Row["key"]
 	}
 	return ""
-}
-
-// Short cuts text to 200 characters for a report, and appends "..." if it has cut anything off.
-func Short(text string) string {
-	const limit = 200
-	if runes := []rune(text); len(runes) > limit {
-		return string(runes[:limit]) + "..."
-	}
-	return text
 }

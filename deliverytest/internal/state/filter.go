@@ -1,7 +1,6 @@
 package state
 
 import (
-	"cmp"
 	"path"
 	"strings"
 
@@ -47,14 +46,6 @@ func matches(pattern, name string) bool {
 	return ok
 }
 
-// IsAttempts reports whether a column is named like a record of failed attempts, such as
-// "retry_count". If field is empty, it checks the name of the table instead. It does not look at
-// the names inside a JSON column, because such a column may hold an event that reports an error.
-func IsAttempts(source, field string) bool {
-	column, _, _ := strings.Cut(field, ".")
-	return IsTable(source) && words.Attempts.MatchString(cmp.Or(column, source))
-}
-
 // IsInbox reports whether source is a table that is named like a consumer's record of the messages
 // that it has handled, such as "processed_events".
 func IsInbox(source string) bool { return IsTable(source) && words.Inbox.MatchString(source) }
@@ -64,24 +55,11 @@ func IsOutbox(source string) bool { return IsTable(source) && words.Outbox.Match
 
 // IsTable reports whether the Source of an [Entry] names stored data, such as a database table, and
 // not a topic, an HTTP call or in-memory state.
-func IsTable(source string) bool { return !isSent(source) && !strings.HasPrefix(source, StatePrefix) }
+func IsTable(source string) bool { return !IsSent(source) && !strings.HasPrefix(source, StatePrefix) }
 
-// isSent reports whether the Source of an [Entry] names a topic or an HTTP call.
-func isSent(source string) bool {
+// IsSent reports whether the Source of an [Entry] names a topic or an HTTP call.
+func IsSent(source string) bool {
 	return strings.HasPrefix(source, TopicPrefix) || strings.HasPrefix(source, CallPrefix)
-}
-
-// TableNamed returns the name under which snap lists the table that an SQL statement calls name.
-// The two names may differ in case or by a schema prefix. If snap has no such table, the result is
-// name.
-func TableNamed(name string, snap Snapshot) string {
-	for _, source := range snap.Sources() {
-		if strings.EqualFold(source, strings.TrimPrefix(name, "public.")) ||
-			IsTable(source) && strings.HasSuffix(source, "."+name) {
-			return source
-		}
-	}
-	return name
 }
 
 // Without returns a copy of snap without the tables, topics and fields that any of the filters

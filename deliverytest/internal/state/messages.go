@@ -2,7 +2,6 @@ package state
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -12,104 +11,106 @@ import (
 // This file checks the two properties that messages have and rows do not: whether a message is a
 // duplicate, and whether messages are in the right order.
 
-// duplicatesIn returns the indices of the messages and HTTP calls in rows that repeat an earlier
-// one. A message with a newly generated ID is not a duplicate, but a message that differs only by a
-// later timestamp is.
-func duplicatesIn(rows []splitEntry) (indices []int) {
-	seen := map[entryKey]bool{}
+// originalsOf returns, for each element of rows, the index of the first message or HTTP call that
+// the element repeats, or else the element's own index. A message with a newly generated ID is not
+// a duplicate, but a message that differs only by a later timestamp is.
+func originalsOf(rows []splitEntry) (originals []int) {
+	first := map[entryKey]int{}
 	for i, r := range rows {
-		if !isSent(r.Source) {
+		originals = append(originals, i)
+		if !IsSent(r.Source) {
 			continue
 		}
 		k := render(rows[i:i+1], func(p *part) string {
 			return map[partKind]string{clockTime: "<now>", amount: p.placeholder}[p.kind]
 		})[0].key()
-		if seen[k] {
-			indices = append(indices, i)
+		if _, isSeen := first[k]; !isSeen {
+			first[k] = i
 		}
-		seen[k] = true
+		originals[i] = first[k]
 	}
-	return indices
+	return originals
 }
 
-// hasID reports whether a message in snap carries something by which a consumer could deduplicate
-// it: a message ID, a generated value, or the ID of a row that the run has created or in which it
-// has changed a field such as a status. A field counts as an ID by its name, or because a table row
-// or one of the test's messages has the same value in a field that is named like an ID.
-func (ph *Placeholders) hasID(message splitEntry, snap Snapshot) bool {
-	moved := transitions(snap)
-	isID := func(name, literal string) bool {
-		return words.EntityID.MatchString(name) && !isBlank(literal) && (!ph.seeded[literal] || moved[literal])
+// An IDKind says by what a consumer could recognize a duplicate message.
+type IDKind int
+
+const (
+	// NoID means that nothing tells the duplicate from a new message with the same content.
+	NoID IDKind = iota
+	// UniqueValue means that the message has a generated value, or the unique key of a row that the
+	// run has inserted, such as the ID of a new order.
+	UniqueValue
+	// MessageID means that the message has an ID in the place that its broker has for one, or in a
+	// field that the manual reserves for that, such as "event_id".
+	MessageID
+)
+
+// idOf returns the best kind of ID that the message rows[i] carries. rows is the whole state of a
+// run, and originals is the result of [originalsOf]. A value is an ID only if no different message
+// of the topic has it too. An HTTP call has no ID, since an API recognizes a repeated request only
+// by its idempotency key.
+func (ph *Placeholders) idOf(rows []splitEntry, originals []int, i int) IDKind {
+	message := rows[i]
+	if !strings.HasPrefix(message.Source, TopicPrefix) {
+		return NoID
 	}
-	stored := map[string]bool{}
-	for _, text := range strings.Split(ph.messages, "\n") {
-		// Search the test's messages too, since an outbox row with the ID may have been deleted by
-		// now.
-		snap = append(slices.Clip(snap), Entry{Row: flatten("id", []byte(text))})
-	}
-	for _, e := range snap {
-		for name, literal := range e.Row {
-			if IsTable(e.Source) && name != "Key" && isID(name, literal) && literal[0] == '"' {
-				stored[unquote(literal)] = true
+	// isOwn reports whether no different message of the topic has the same values in the fields.
+	isOwn := func(fields ...string) bool {
+		for j, other := range rows {
+			differs := func(name string) bool { return other.Row[name] != message.Row[name] }
+			if other.Source == message.Source && originals[j] != originals[i] && !slices.ContainsFunc(fields, differs) {
+				return false
 			}
 		}
+		return true
 	}
-	isStored := func(w string) bool { return stored[w] }
-	for name, literal := range message.Row {
-		text := unquote(literal)
+	kind := NoID
+	fieldWith := map[string]string{}
+	for _, name := range sortedKeys(message.Row) {
+		literal := message.Row[name]
+		fieldWith[unquote(literal)] = name
+		// A text from the initial database is older than the message, and so names something else.
+		isOlder := ph.seeded[literal] && literal[0] == '"'
+		isGenerated := slices.ContainsFunc(message.parts[name], func(p part) bool { return p.kind == generated })
 		switch {
-		case identifiesEntity(message.Entry, name, snap):
-		case words.MessageID.MatchString(name) && !isBlank(literal), isID(name, literal):
-			return true
-		case slices.ContainsFunc(message.parts[name], func(p part) bool { return p.kind == generated }):
-			return true
-		case stored[text], slices.ContainsFunc(wordPattern.FindAllString(wordsOf(literal), -1), isStored):
-			return true
+		case words.MessageID.MatchString(name) && !isBlank(literal) && !isOlder && isOwn(name):
+			return MessageID
+		case isGenerated && isOwn(name):
+			kind = UniqueValue
 		}
 	}
-	return false
+	for _, values := range ph.insertedKeys(rows) {
+		var fields []string
+		for _, value := range values {
+			fields = append(fields, fieldWith[unquote(value)])
+		}
+		if !slices.Contains(fields, "") && isOwn(fields...) {
+			kind = UniqueValue
+		}
+	}
+	return kind
 }
 
-// transitions returns the IDs, as JSON literals, of the rows that snap creates, and of the existing
-// rows in which snap changes something other than numbers and times, such as a status.
-func transitions(snap Snapshot) map[string]bool {
-	ids := map[string]bool{}
-	added, removed := subtract(snap, nil)
-	for _, e := range added {
-		isOld := func(old Entry) bool { return old.Source == e.Source && old.Row["id"] == e.Row["id"] }
-		if IsTable(e.Source) && e.Source != "" && !slices.ContainsFunc(removed, isOld) {
-			ids[e.Row["id"]] = true
-		}
-	}
-	for _, old := range removed {
-		i, fields := nearest(old, added)
-		isState := func(field string) bool {
-			_, isTime := timeOf(added[i].Row[field])
-			return !isTime && !numberPattern.MatchString(added[i].Row[field])
-		}
-		if slices.ContainsFunc(fields, isState) {
-			ids[cmp.Or(old.Row["id"], old.Row[strings.TrimSuffix(old.Source, "s")+"_id"])] = true
-		}
-	}
-	return ids
-}
-
-// identifiesEntity reports whether the field called name in the message e identifies an entity,
-// such as an account, and not the message itself. That is so if another message in snap has the
-// same value in that field, and differs from e only in amounts. A consumer could deduplicate by the
-// field together with a type, a time or a version, but not together with an amount.
-func identifiesEntity(e Entry, name string, snap Snapshot) bool {
-	return slices.ContainsFunc(snap, func(other Entry) bool {
-		isOther, isDistinct := false, false
-		for field, literal := range e.Row {
-			if _, isTime := timeOf(literal); other.Row[field] != literal && !strings.HasPrefix(field, headerPrefix) {
-				isOther = true
-				isDistinct = isDistinct || isTime || !numberPattern.MatchString(literal) ||
-					words.Version.MatchString(field)
+// insertedKeys returns the values of each unique key of each row that a run has inserted. rows is
+// the run's state, in which an updated row is a removed row and an added row with the same key.
+func (ph *Placeholders) insertedKeys(rows []splitEntry) (keys [][]string) {
+	for _, r := range rows {
+		for _, columns := range ph.UniqueKeys[r.Source] {
+			var values []string
+			for _, column := range columns {
+				values = append(values, r.Row[column])
+			}
+			existedBefore := slices.ContainsFunc(rows, func(old splitEntry) bool {
+				differs := func(column string) bool { return old.Row[column] != r.Row[column] }
+				return old.IsRemoved && old.Source == r.Source && !slices.ContainsFunc(columns, differs)
+			})
+			if !existedBefore && !slices.ContainsFunc(values, isBlank) {
+				keys = append(keys, values)
 			}
 		}
-		return other.Source == e.Source && other.Row[name] == e.Row[name] && isOther && !isDistinct
-	})
+	}
+	return keys
 }
 
 // Reordered returns a difference for each topic on which got has two messages about the same entity
@@ -126,23 +127,28 @@ func (ph *Placeholders) Reordered(want, got Snapshot) []Difference {
 
 // reordered returns a difference for each topic on which got has messages in another order than
 // want, with isSameEntity deciding whether two messages must stay in order. It skips a message that
-// does not occur exactly once in want, and topics that were passed to [Placeholders.Unorder].
+// does not occur exactly once in want.
 func (ph *Placeholders) reordered(want, got Snapshot, isSameEntity func(a, b Row) bool) (list []Difference) {
 	a, b := ph.split(want), ph.split(got)
 	matchTimes(a, b)
 	positions := map[entryKey][]int{}
 	numberedWant := render(a, ownPlaceholder)
-	for i, e := range withoutNumbers(numberedWant) {
+	bareWant := withoutNumbers(numberedWant)
+	for i, e := range bareWant {
 		positions[e.key()] = append(positions[e.key()], i)
 	}
-	ph.mu.RLock()
-	defer ph.mu.RUnlock()
-	duplicates := duplicatesIn(b)
+	// A message from a generated outbox has the key of its row, even on a broker without keys.
+	keys := want.outboxKeys()
+	for i, e := range want {
+		if key := keys[e.Row[idField]]; key != "" && e.Row[keyField] == "" {
+			numberedWant[i].Row[keyField] = key
+		}
+	}
+	originals := originalsOf(b)
 	sent := map[string][]int{}
 	for i, e := range withoutNumbers(render(b, ownPlaceholder)) {
 		k := e.key()
-		if !strings.HasPrefix(e.Source, TopicPrefix) || ph.unordered[e.Source] ||
-			slices.Contains(duplicates, i) || len(positions[k]) != 1 {
+		if !strings.HasPrefix(e.Source, TopicPrefix) || originals[i] != i || len(positions[k]) != 1 {
 			continue
 		}
 		at := positions[k][0]
@@ -150,13 +156,12 @@ func (ph *Placeholders) reordered(want, got Snapshot, isSameEntity func(a, b Row
 			return other > at && isSameEntity(numberedWant[other].Row, numberedWant[at].Row)
 		})
 		if early >= 0 && !slices.ContainsFunc(list, func(d Difference) bool { return d.Source == e.Source }) {
-			first := withoutNumbers(numberedWant)[sent[e.Source][early]]
+			first := bareWant[sent[e.Source][early]]
 			list = append(list, Difference{
 				Kind:   Reordered,
 				Source: e.Source,
 				Name:   "order of " + e.Source,
-				Text: fmt.Sprintf("the topic %s gets %s before %s",
-					strings.TrimPrefix(e.Source, TopicPrefix), Short(first.Row.String()), Short(k.row)),
+				Text:   ph.describeOrder(first, e),
 			})
 		}
 		sent[e.Source] = append(sent[e.Source], at)
@@ -180,12 +185,4 @@ func (ph *Placeholders) isSameEntity(a, b Row) bool {
 		}
 	}
 	return false
-}
-
-// Unorder records that the messages of a topic have no fixed order, so that
-// [Placeholders.Reordered] skips the topic. The source includes [TopicPrefix].
-func (ph *Placeholders) Unorder(source string) {
-	ph.mu.Lock()
-	defer ph.mu.Unlock()
-	ph.unordered[source] = true
 }

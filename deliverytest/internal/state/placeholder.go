@@ -25,6 +25,10 @@ import (
 // as IDs and timestamps. It compares snapshots with those values replaced by placeholders. It is
 // safe for concurrent use.
 type Placeholders struct {
+	// UniqueKeys lists the columns of each primary or unique key, by table. It must be set before
+	// the first comparison.
+	UniqueKeys map[string][][]string
+
 	// messages is the text of the messages that the test sends, one message to a line.
 	messages string
 	// given holds the values that the test supplies: the UUIDs in the initial database and in the
@@ -44,8 +48,6 @@ type Placeholders struct {
 	// fixed holds the times, in UTC, that do not depend on when a run takes place, such as a date
 	// of birth in the initial database.
 	fixed map[time.Time]bool
-	// unordered holds the topics whose messages have no fixed order.
-	unordered map[string]bool
 	// constants caches the large JSON values that contain nothing that differs between runs, such
 	// as a generated ID. Its keys have the type fieldText. [Placeholders.Learn] replaces the cache
 	// by an empty one.
@@ -119,7 +121,6 @@ func NewPlaceholders(seed map[string][]string, messages string) *Placeholders {
 		seen:      map[fieldText]frequency{},
 		fields:    map[string]fieldProfile{},
 		fixed:     map[time.Time]bool{},
-		unordered: map[string]bool{},
 		constants: new(sync.Map),
 	}
 	keep := func(text string, isMessage bool) {

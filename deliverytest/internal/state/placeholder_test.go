@@ -1,7 +1,6 @@
 package state
 
 import (
-	"cmp"
 	"encoding/base64"
 	"fmt"
 	"math/rand"
@@ -94,24 +93,37 @@ func TestValues(t *testing.T) {
 	}
 }
 
-func TestDuplicateHasID(t *testing.T) {
+func TestIDOfDuplicate(t *testing.T) {
 	const seeded = `{"id": "e0", "state": "new", "cents": 0}`
 	for _, test := range []struct {
-		event, row string
-		want       bool
+		// event is the message that comes twice.
+		event string
+		// beside is another entry of the run, or "".
+		beside string
+		want   IDKind
 	}{
-		{`{"to": "ann", "cents": 5}`, "", false},
-		{`{"event_id": "x"}`, "", true},
-		{`{"note": ` + id(1) + "}", "", true},
-		{`{"body": "m1"}`, "", true},
-		{`{"order": "e1"}`, `{"id": "e1"}`, true},
-		{`{"order_id": "e0"}`, `{"id": "e0", "state": "paid", "cents": 0}`, true},
-		{`{"order_id": "e0"}`, `{"id": "e0", "state": "new", "cents": 5}`, false},
+		{`{"to": "ann", "cents": 5}`, "", NoID},
+		{`{"user_id": "ann", "cents": 5}`, "", NoID},
+		{`{"event_id": "x"}`, "", MessageID},
+		{`{"id": "e0", "cents": 5}`, "", NoID},
+		{`{"id": "x", "kind": "deposit"}`, `publish:e {"id": "x", "kind": "withdrawal"}`, NoID},
+		{`{"id": "x"}`, `publish:other {"id": "x", "cents": 5}`, MessageID},
+		{`{"note": ` + id(1) + "}", "", UniqueValue},
+		{`{"wallet": ` + id(1) + `, "cents": 5}`, `publish:e {"wallet": ` + id(1) + `, "cents": 7}`, NoID},
+		{`{"order": "e1"}`, `orders {"id": "e1"}`, UniqueValue},
+		{`{"user_id": "ann"}`, `orders {"id": "e1", "user_id": "ann"}`, NoID},
+		{`{"order_id": "e0"}`, "", NoID},
+		{`{"wallet": "ann", "n": 2}`, `moves {"wallet": "ann", "version": 2}`, UniqueValue},
+		{`{"wallet": "ann"}`, `moves {"wallet": "ann", "version": 2}`, NoID},
 	} {
-		want := of("publish:e "+test.event, "-orders "+seeded, "orders "+cmp.Or(test.row, seeded))
+		want := of("publish:e "+test.event, "-orders "+seeded, `orders {"id": "e0", "state": "paid", "cents": 5}`)
+		if test.beside != "" {
+			want = append(want, of(test.beside)...)
+		}
 		ph := NewPlaceholders(map[string][]string{"orders": {seeded}}, `{"ID": "m1", "Who": "ann"}`)
-		if d := ph.Diff(want, append(want, want[0])); len(d) != 1 || d[0].Kind != Duplicate || d[0].HasID != test.want {
-			t.Errorf("%s beside %s: got %+v", test.event, test.row, d)
+		ph.UniqueKeys = map[string][][]string{"orders": {{"id"}}, "moves": {{"wallet", "version"}}}
+		if d := ph.Diff(want, append(want, want[0])); len(d) != 1 || d[0].Kind != Duplicate || d[0].ID != test.want {
+			t.Errorf("%s beside %s: got %+v", test.event, test.beside, d)
 		}
 	}
 }
@@ -245,14 +257,5 @@ func TestRandomValues(t *testing.T) {
 				}
 			}
 		}
-	}
-}
-
-func TestCreatedRowGivesID(t *testing.T) {
-	seed := map[string][]string{"orders": {`{"id": "e0"}`}}
-	event := Entry{Source: TopicPrefix + "paid", Row: Row{"body": `"e0"`}}
-	want := Snapshot{{Source: "payments", Row: Row{"id": `"e0"`}}, event}
-	if list := NewPlaceholders(seed, "").Diff(want, append(want, event)); len(list) != 1 || !list[0].HasID {
-		t.Errorf("got %+v", list)
 	}
 }

@@ -173,7 +173,7 @@ func (rec Recorder) eachSeedUUID(f func(id, table, field string, row int)) {
 // tables, columns and message headers that did not exist when f was written.
 func (rec Recorder) Diff(f *GoldenFile, snap Snapshot) []Difference {
 	if len(snap) == 0 {
-		return diff(f.entries.Without(rec.Ignored), nil, nil)
+		return rec.compare(f.entries.Without(rec.Ignored), nil, nil)
 	}
 	want := f.entries.Without(rec.Ignored)
 	clock := snap[0].Clock
@@ -204,7 +204,7 @@ func (rec Recorder) Diff(f *GoldenFile, snap Snapshot) []Difference {
 			}
 		}
 	}
-	return diff(stored, got, nil)
+	return rec.compare(stored, got, nil)
 }
 
 // translate makes the final state snap comparable with want, the rows and messages of the golden

@@ -31,6 +31,9 @@ const (
 	// TopicPrefix starts the name under which a final state lists the messages of a topic, as in
 	// "publish:orders.placed".
 	TopicPrefix = "publish:"
+	// KeyPrefix starts the name under which a final state lists the Redis keys of one pattern, as in
+	// "redis:cache:*". These keys count as a table.
+	KeyPrefix = "redis:"
 	// StatePrefix starts the name under which a final state lists a value that the service keeps in
 	// memory, as in "state:cache".
 	StatePrefix = "state:"
@@ -119,8 +122,9 @@ func Message(body any) (Row, error) {
 	return rowForm{folds: true}.read("body", encoded), err
 }
 
-// Describe formats a message that a test sends to the service, for use in reports. The text is JSON
-// if the message can be encoded, and otherwise has the %+v format of package fmt.
+// Describe returns all values of a message that a test sends to the service as one line of text, in
+// which the library can search for a value. The text is JSON if the message can be encoded, and
+// otherwise has the %+v format of package fmt. See [Show] for reports.
 func Describe(message any) string {
 	row, err := Message(message)
 	row = row.unfolded()
@@ -340,23 +344,9 @@ func (snap Snapshot) rewrite(with func(e Entry, name string) string) Snapshot {
 	return snap
 }
 
-// Writes reports whether snap changes the given field of a table or topic, not counting zero values
-// such as null. If field is empty, it reports whether snap has any entry from that source.
-func (snap Snapshot) Writes(source, field string) bool {
-	counts := map[string]int{}
-	for _, e := range snap {
-		switch {
-		case e.Source != source:
-		case field == "":
-			return true
-		case isBlank(e.Row[field]):
-		case e.IsRemoved:
-			counts[e.Row[field]]--
-		default:
-			counts[e.Row[field]]++
-		}
-	}
-	return slices.ContainsFunc(sortedKeys(counts), func(literal string) bool { return counts[literal] != 0 })
+// Has reports whether snap has any entry from the given table, topic or other source.
+func (snap Snapshot) Has(source string) bool {
+	return slices.ContainsFunc(snap, func(e Entry) bool { return e.Source == source })
 }
 
 // Count returns the number of rows and messages that snap adds to the tables and topics whose names
@@ -374,7 +364,7 @@ func (snap Snapshot) Count(patterns []string) (n int) {
 // snap.
 func (snap Snapshot) Unsent(want Snapshot) (unsent Snapshot) {
 	for _, e := range want {
-		if isSent(e.Source) && !snap.Writes(e.Source, "") {
+		if IsSent(e.Source) && !snap.Has(e.Source) {
 			unsent = append(unsent, e)
 		}
 	}

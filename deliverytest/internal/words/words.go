@@ -14,25 +14,25 @@ import "regexp"
 
 // The following word lists match the names of tables and columns.
 
-// Attempts matches the name of a table or column that records failed attempts, such as
-// "retry_count". A correct service may count a failure that an injected fault has caused, so the
-// library may tolerate that such a table or column differs from the fault-free run.
+// Bookkeeping matches the name of a table or column that records attempts, a lease or a last use,
+// such as "retry_count", "locked_by" or "last_seen_at". If a scenario fails only for such data, the
+// report suggests leaving the data out with Service.Ignore.
 //
-// A wrong match can hide a wrong value in that table or column. After a miss, a harmless counter
-// fails the test until the user lists the counter in Ignore.
-var Attempts = define(list{
-	pattern: `(?i)(?:^|[_.:])(?:attempt(?:s|ed)?|try|tries|retry|retries|errors?|failures?|refusals?)(?:$|[_:])`,
+// A wrong match or a miss changes the advice, but never whether a test passes.
+var Bookkeeping = define(list{
+	pattern: `(?i)attempt|(?:^|[_.:])(?:try|tries|err|lock|locked|claim|claimed|next|seen|used|ping)(?:$|[_:])|` +
+		`retr[yi]|error|fail|refusal|backoff|(?:^|[_.:])(?:lease|last)|heartbeat|access|touch|updated|visit`,
 
-	examples:        []string{"attempts", "retry_count", "last_error", "billing.failures", "redis:tries:*"},
-	counterexamples: []string{"country", "entries", "retryCount", "errors.orders"},
+	examples:        []string{"attempts", "retryCount", "last_error", "locked_by", "lease_until", "updated_at"},
+	counterexamples: []string{"country", "entries", "blocked", "released_at", "paid_at"},
 })
 
 // Inbox matches the name of a table in which an idempotent consumer records the messages that it
 // has handled. A row there is bookkeeping, and does not count as an effect of its message.
 //
-// After a wrong match, an extra row in that table can be tolerated, and a message that writes only
-// to that table counts as having no effect. After a miss, the record of an out-of-order message
-// fails the test, and a message that leaves only its record counts as having an effect.
+// After a wrong match, the test refuses a message that changes only that table, although its handler
+// has also tried to write elsewhere. After a miss, a message that leaves only its record counts as
+// having an effect.
 var Inbox = define(list{
 	pattern: `(?i)(?:^|[_.:])(?:inbox(?:es)?|processed|handled|consumed|seen|dedup[a-z]*|idempoten[a-z]*)(?:$|[_:])`,
 
@@ -55,19 +55,6 @@ var Outbox = define(list{
 	counterexamples: []string{"pending_events", "outboxed", "outbox.orders"},
 })
 
-// LastUse matches the name of a time column that only records when a row was last used, such as
-// "last_seen_at". If a scenario fails for such a column, the report suggests leaving the column out
-// with Service.Ignore, rather than tolerating the failure with Service.Accept.
-//
-// A wrong match or a miss changes the advice and the grouping of failures, but never whether a test
-// passes.
-var LastUse = define(list{
-	pattern: `(?i)last|seen|used|access|activ|heartbeat|touch|updated|visit|ping`,
-
-	examples:        []string{"last_login", "updated_at", "heartbeatAt"},
-	counterexamples: []string{"paid_at", "created_at", "expires_at"},
-})
-
 // MigrationHistory matches the name of the table in which a migration tool lists the migrations
 // that it has applied. The library takes repeated statements for a sign that a program has started
 // and is polling. A migration tool also repeats statements, and only the name of its table shows
@@ -85,10 +72,11 @@ var MigrationHistory = define(list{
 
 // The following word lists match the names of message fields, message headers and topics.
 
-// MessageID matches the name of a field that holds a message's own ID, such as "event_id". A
-// consumer can deduplicate by such a field. So the library tolerates a duplicate with such a field if
-// an outbox relay, or a publisher that got no confirmation, has to send the message again. The
-// field's value must not be blank, or be shared with a different message.
+// MessageID matches the name of a field that the manual reserves for a message's own ID, such as
+// "event_id". A consumer can deduplicate by such a field. So the library tolerates a duplicate with
+// such a field if an outbox relay, or a publisher that got no confirmation, has to send the message
+// again. The field's value must not be blank, be in the initial database, or be shared with a
+// different message.
 //
 // A wrong match can hide a duplicate that no consumer could detect. After a miss, a harmless
 // duplicate can fail the test until the user accepts it.
@@ -100,31 +88,17 @@ var MessageID = define(list{
 })
 
 // EntityID matches the name of a field or column that holds the ID of any entity, such as
-// "order_id". The library assumes that a consumer can detect a duplicate by such a field, that two
-// messages with the same value in the field are about one entity and must stay in order, and that a
-// Unix time in the field is a generated ID.
+// "order_id". The library assumes that two messages with the same value in the field are about one
+// entity and must stay in order, and that a Unix time in the field is a generated ID. A report
+// shows such a field first.
 //
-// A wrong match can hide a duplicate, or demand an order of unrelated messages. After a miss, a
-// harmless duplicate can fail the test, and messages that are out of order can pass.
+// A wrong match can demand an order of unrelated messages. After a miss, messages that are out of
+// order can pass.
 var EntityID = define(list{
 	pattern: `(?:^|[_.-])(?i:id|uuid|key|ref)$|[a-z](?:ID|Id|UUID|Key)$`,
 
 	examples:        []string{"id", "order_id", "orderID", "payment.ref", "partitionKey"},
 	counterexamples: []string{"paid", "monkey", "order_ids"},
-})
-
-// Version matches the name of a numeric field, such as "version", by which a consumer can tell two
-// messages about one entity apart. If two messages share an ID and differ only in numeric fields
-// that Version does not match, such as amounts, the library concludes that the ID identifies the
-// entity and not the message, so that a consumer cannot deduplicate by the ID.
-//
-// A wrong match can hide a duplicate that no consumer could detect. After a miss, a harmless
-// duplicate can fail the test until the user accepts it.
-var Version = define(list{
-	pattern: `(?i)version|seq|offset|revision`,
-
-	examples:        []string{"version", "meta.sequence", "rowRevision"},
-	counterexamples: []string{"cents", "quantity", "rev"},
 })
 
 // IDHeader matches the most common names of the header that carries a message's ID. If the broker

@@ -1,0 +1,152 @@
+package judge
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/fault"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/words"
+)
+
+// This file chooses the advice in the report of a failure. It guesses from names and from the kind
+// of difference. A wrong guess changes only the advice: the test still fails, and the user decides.
+
+// advice returns the last lines of the report for g, which say how to tolerate the failure and how
+// to fix it.
+func (j *Judge) advice(g *group) (lines []string) {
+	if i := slices.IndexFunc(g.results, j.isAddedByRestart); i >= 0 {
+		// Accepting this result would leave the loss in the golden file.
+		source := g.results[i].Source
+		return []string{
+			"A mere restart sends that too, so the fault-free run and the golden file lack it: " +
+				"the service loses it without any fault.",
+			fmt.Sprintf("If each process sends it only once on purpose, add to Ignore: %q", source),
+			"The usual fix is to find what stops the sender, such as a channel of results that nobody reads.",
+		}
+	}
+	// A timeout gets no Accept: its scenario has not finished, so accepting the timeout would hide
+	// any bug that the scenario could find.
+	if g.problem() != TimedOut {
+		lines = append(lines, "If this result is acceptable, add this before ."+string(j.Method)+":",
+			fmt.Sprintf("  .Accept(%q, %q)", j.acceptance(g), Placeholder))
+	}
+	for _, w := range g.results {
+		if j.isOnlyAfterFault(w.Difference) && !isKey(w.Source) && !strings.HasPrefix(w.Source, state.CallPrefix) {
+			lines = addNew(lines, fmt.Sprintf("If the service keeps dead letters there, add to DeadLetters instead: %q", w.Source))
+		}
+	}
+	switch fix := j.usualFix(g); {
+	case fix.Rule != "":
+		lines = append(lines, "The usual fix is to "+fix.Text+":", "  deliverylint explain "+fix.Rule)
+	case fix.Text != "":
+		lines = append(lines, "The usual fix is to "+fix.Text+".")
+	}
+	return lines
+}
+
+// isAddedByRestart reports whether w is an extra message or HTTP call that the service also sends
+// if it is merely restarted.
+func (j *Judge) isAddedByRestart(w wrongResult) bool {
+	return w.Kind == state.Extra && state.IsSent(w.Source) &&
+		slices.ContainsFunc(j.AddedByRestart(), func(d state.Difference) bool { return d.Source == w.Source })
+}
+
+// isOnlyAfterFault reports whether d is an extra entry in a table or topic that the fault-free run
+// does not write, such as a log of errors.
+func (j *Judge) isOnlyAfterFault(d state.Difference) bool {
+	return d.Kind == state.Extra && !j.FaultFree.Has(d.Source)
+}
+
+// isKey reports whether source names keys in Redis, and not an SQL table.
+func isKey(source string) bool { return strings.HasPrefix(source, state.KeyPrefix) }
+
+// ignorePatterns returns the quoted patterns for Service.Ignore that would end the failure g, if
+// everything that differs in g looks like bookkeeping. Otherwise it returns nil.
+func (j *Judge) ignorePatterns(g *group) []string {
+	var differences []state.Difference
+	for _, w := range g.results {
+		differences = append(differences, w.Difference)
+	}
+	if !g.results[0].isHalfDone {
+		return j.bookkeeping(differences)
+	}
+	// A half-done request becomes atomic if either of its sides is left out.
+	if patterns := j.bookkeeping(g.Done); patterns != nil {
+		return patterns
+	}
+	return j.bookkeeping(g.Undone)
+}
+
+// bookkeeping returns the quoted patterns for Service.Ignore that cover the differences, or nil
+// unless each difference looks like a record of attempts, a lock, a cache, a counter or a log.
+func (j *Judge) bookkeeping(differences []state.Difference) (patterns []string) {
+	isMainStore := !slices.ContainsFunc(j.FaultFree.Sources(), func(source string) bool {
+		return state.IsTable(source) && !isKey(source)
+	})
+	isNamed := func(d state.Difference) bool {
+		column, _, _ := strings.Cut(d.Field, ".")
+		return state.IsTable(d.Source) && words.Bookkeeping.MatchString(column)
+	}
+	for _, d := range differences {
+		// A time beside a count of attempts is mostly the time of the next attempt.
+		isBackoff := d.IsTime() && slices.ContainsFunc(differences, func(other state.Difference) bool {
+			return other.Source == d.Source && isNamed(other)
+		})
+		switch {
+		case isKey(d.Source) && !isMainStore,
+			state.IsTable(d.Source) && (j.isOnlyAfterFault(d) || words.Bookkeeping.MatchString(d.Source)):
+			patterns = append(patterns, strconv.Quote(d.Source))
+		case isNamed(d), isBackoff, d.IsHeader():
+			patterns = append(patterns, strconv.Quote(d.Pattern()))
+		default:
+			return nil
+		}
+	}
+	return patterns
+}
+
+// usualFix returns the fix that most often ends a failure like g. It is zero if the failure does not
+// show a bug, or has no usual fix.
+func (j *Judge) usualFix(g *group) fault.Fix {
+	var differences []state.Difference
+	for _, w := range g.results {
+		differences = append(differences, w.Difference)
+	}
+	has := func(is func(state.Difference) bool) bool {
+		return slices.ContainsFunc(slices.Concat(differences, g.Done, g.Undone), is)
+	}
+	isSent := func(d state.Difference) bool { return state.IsSent(d.Source) }
+	isRepeatedCall := func(d state.Difference) bool {
+		return d.Kind == state.Duplicate && strings.HasPrefix(d.Source, state.CallPrefix)
+	}
+	switch w := g.results[0]; {
+	case w.name == earlyAck:
+		return fault.Fix{Text: "acknowledge a message only after its work is stored", Rule: "earlyack"}
+	case w.isInconclusive, w.name == string(RareExit):
+		return fault.Fix{}
+	case w.Kind == state.Reordered:
+		return fault.Fix{Text: "send the rows of one key in the order of a sequence, and to stop at the first failure", Rule: "outboxrelay"}
+	case has(isRepeatedCall):
+		return fault.Fix{Text: "send the same idempotency key with each attempt", Rule: "effectunkeyed"}
+	case g.Kind.Fix.Text != "":
+		return g.Kind.Fix
+	case g.Err != nil:
+		return fault.Fix{Text: "try again after the error, or to exit so that the service is started again"}
+	case !w.isHalfDone && !has(func(d state.Difference) bool { return !j.isOnlyAfterFault(d) }):
+		return fault.Fix{Text: "try again after a temporary error, and to leave nothing behind that takes it for final"}
+	case g.IsInRelay && w.Kind == state.Duplicate:
+		return fault.Fix{Text: "give each message an ID, such as a field event_id, by which a consumer can skip a duplicate"}
+	case g.IsInRelay:
+		return fault.Fix{Text: "mark an outbox row only after its publish is confirmed, and to retry without a limit", Rule: "outboxrelay"}
+	case has(isSent) && (w.isHalfDone || !has(func(d state.Difference) bool { return !isSent(d) })):
+		return fault.Fix{Text: "store the message in a transactional outbox, together with the write", Rule: "publishoutsidetx"}
+	case g.IsSwallowed:
+		return fault.Fix{Text: "return the error, so that the message comes again or the request fails", Rule: "earlyack"}
+	case w.isHalfDone:
+		return fault.Fix{Text: "make all writes of the request in one transaction"}
+	}
+	return fault.Fix{Text: "make all writes in one transaction with the inbox row, and to acknowledge after its commit", Rule: "missinginbox"}
+}
