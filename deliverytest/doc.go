@@ -112,19 +112,21 @@
 //
 // # Failures
 //
-// Each scenario is a subtest, and a subtest that fails says what is wrong with its result. The test
-// then groups the failures by their cause. For each cause, it prints the trace of one scenario, the
-// -run pattern that repeats that scenario, and the call of [Service.Accept] that would tolerate the
-// cause. A run that proves nothing fails too, such as a fault-free run in which a message has no
-// effect.
+// Each scenario is a subtest. Scenarios that have the same wrong results under a similar fault
+// share one failure. The test lists its failures, and then prints for each failure the wrong
+// results, the -run pattern that repeats one scenario, the call of [Service.Accept] that would
+// tolerate the failure, and the usual fix. The first five failures also show a trace. A run that
+// proves nothing fails too, such as a fault-free run in which a message has no effect.
 //
-// The test tolerates the following:
+// An error that leads to a successful redelivery is no failure. The test also tolerates these
+// differences after a fault:
 //
-//   - an error that leads to a successful redelivery;
-//   - a message that the service puts into one of [Service.DeadLetters];
-//   - a duplicate that a relay publishes after a fault, if it has the same ID as the original;
-//   - a table or column that is written only after a fault, if its name has one of the words
-//     attempt, try, retry, error, failure or refusal.
+//   - a duplicate that a relay publishes, if it has the same ID as the original;
+//   - a duplicate with a message ID that a client publishes after a lost confirmation;
+//   - a message that a relay puts into one of [Service.DeadLetters] instead of publishing it.
+//
+// Every stored row is compared, apart from the attempts in an outbox table that the command
+// deliverylint has generated. List other data that does not matter in [Service.Ignore].
 //
 // # The database
 //

@@ -161,32 +161,37 @@ func (s Service[M]) AnyOrder(t *testing.T, messages ...M) {
 // handled before it, and that the newer message wins if the two race. Pass at least two messages,
 // in the order in which their events happened.
 //
-// One change is tolerated: the out-of-order message may add a row to a deduplication table, if the
-// table has a name such as inbox or processed_events and the service uses it to skip duplicates.
+// If the handler records the out-of-order message in an inbox, the test prints the call of
+// [Service.Accept] for that row, such as "late: extra inbox".
 func (s Service[M]) Late(t *testing.T, messages ...M) {
 	t.Helper()
 	s.test(t, plan.Late, messages)
 }
 
-// Accept returns a copy of s that tolerates one known cause of failures. what names the cause, and
-// reason says why it is acceptable. A failing test prints the value to pass as what: the names of
-// some faults, a colon, and the wrong results that these faults produce.
+// Accept returns a copy of s that tolerates one known failure. what names the failure, and reason
+// says why it is acceptable. A failing test prints the value to pass as what: the names of some
+// faults, a colon, and the wrong results that these faults produce.
 //
-//	s.Accept("fault: missing publish:orders.placed", "a nightly job sends what is missing")
+//	s.Accept("crash, failure: orders without publish:orders.placed", "a nightly job sends it")
 //	s.Accept("redelivery: stats.views too high", "the count may be a little high")
-//	s.Accept("crash, duplicate race: copies of mail", "a second email is rare")
+//	s.Accept("outage: missing ledger + wallets.cents too low", "the bank repeats the transfer")
 //
-// The name "fault" stands for the faults "crash", "failure", "outage", "deadlock", "rate limit" and
-// "lost answer" (a lost HTTP response). The name "redelivery" stands for all of these faults, and
-// also for duplicates, races between duplicates, and "overtaking" (the next message arrives while
-// an operation hangs). "copies of TOPIC" means duplicate messages on that topic.
+// Results that are joined by " + " are tolerated only if a scenario has all of them. "A without B"
+// is a request that has failed after it has changed A, but not B. "copies of TOPIC" means duplicate
+// messages on that topic. The name "redelivery" stands for each fault that delivers a message
+// again, such as a duplicate, a crash or a shutdown.
 //
 // The test still reports every other wrong result. It also fails if no scenario needs the call of
-// Accept.
+// Accept, unless what starts with "sometimes". The test prints that word for a failure that depends
+// on chance:
 //
-// These forms of what tolerate more, because they name only a wrong result or only a kind of
-// scenario:
+//	s.Accept("sometimes order of publish:prices", "each price has a version")
 //
+// These forms of what tolerate more. The name "fault" stands for the faults "crash", "failure",
+// "outage", "deadlock", "late answer" (an ambiguous failure), "rate limit" and "lost answer" (a lost
+// HTTP response), and a comma between results means any of them:
+//
+//	s.Accept("fault: missing audit, missing publish:audit", "the audit trail is best effort")
 //	s.Accept("copies of orders.placed", "each consumer has an inbox")
 //	s.Accept("early acknowledgement", "the program may lose these messages")
 //	s.Accept("race", "the partition key keeps these messages apart")

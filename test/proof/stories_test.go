@@ -57,7 +57,7 @@ func stories() []story {
 		{name: "insidetx", rule: "publishoutsidetx/inside-tx", harm: eventUntrue, fix: enqueue, alone: "insidetx.New(db, events.New(js))"},
 		{name: "insidetxjob", jobs: true, rule: "publishoutsidetx/inside-tx", harm: eventUntrue, fix: "-fix: `InsertTx`"},
 		{name: "beforewrite", rule: "publishoutsidetx/before-write", harm: harm{"request_1/^failure_at_UPDATE", untrue}},
-		{name: "outboxoutside", rule: "publishoutsidetx/outbox-outside-tx", harm: harm{"request_1/^crash_at_INSERT_outbox$", `crashes before INSERT outbox, orders.state is "paid", but should be "new"`}, also: []string{"outboxrelay/no-relay"}, needsRelay: true, fix: rebound},
+		{name: "outboxoutside", rule: "publishoutsidetx/outbox-outside-tx", harm: harm{"request_1/^crash_at_INSERT_outbox$", `crashes before INSERT outbox, the request is not atomic(?s:.*)Done[^\n]*\n +orders.state where id = "e0": got "paid", want "new"`}, also: []string{"outboxrelay/no-relay"}, needsRelay: true, fix: rebound},
 
 		{name: "checkoutside", rule: "checkthenact/check-outside-tx", harm: racedCredit, takes: jetStream, message: credit, applied: credited, fix: "-fix: repeat the test in the update"},
 		{name: "recordoutside", rule: "checkthenact/record-outside-tx", harm: harm{"message_1/^crash_at_INSERT", `crashes before INSERT processed, ` + creditedTwice}, takes: jetStream, message: credit, applied: credited, fix: claimed},
@@ -70,10 +70,10 @@ func stories() []story {
 		{name: "unstablekey", rule: "missinginbox/unstable-key", harm: doubledPayment, takes: jetStream, message: credit,
 			applied: "SELECT account, count(*) FROM payments GROUP BY account", fix: claimed},
 
-		{name: "unguarded", rule: "assignstate/unguarded", harm: overwritten(`shipments.status is "s0", but should be "s1"`), takes: jetStream, message: status, newest: "SELECT version - 1 FROM shipments", fix: "-fix: skip an older version"},
-		{name: "unversioned", rule: "assignstate/unguarded", harm: overwritten(`bookings.status is "s0", but should be "s1"`), takes: jetStream, message: status, newest: "SELECT substr(status, 2) FROM bookings", fix: "-fix: a version column and its migration"},
-		{name: "transitions", rule: "assignstate/unguarded", harm: overwritten(`tickets.status is "s0", but should be "s1"`), takes: jetStream, message: status, newest: "SELECT substr(status, 2) FROM tickets", fix: "-fix: the declared transitions"},
-		{name: "arrivaltime", rule: "assignstate/arrival-time", harm: overwritten(`meters.reading is 0, but should be 1`), takes: jetStream, message: reading, newest: "SELECT reading FROM meters"},
+		{name: "unguarded", rule: "assignstate/unguarded", harm: overwritten(`shipments.status where [^:]*: got "s0", want "s1"`), takes: jetStream, message: status, newest: "SELECT version - 1 FROM shipments", fix: "-fix: skip an older version"},
+		{name: "unversioned", rule: "assignstate/unguarded", harm: overwritten(`bookings.status where [^:]*: got "s0", want "s1"`), takes: jetStream, message: status, newest: "SELECT substr(status, 2) FROM bookings", fix: "-fix: a version column and its migration"},
+		{name: "transitions", rule: "assignstate/unguarded", harm: overwritten(`tickets.status where [^:]*: got "s0", want "s1"`), takes: jetStream, message: status, newest: "SELECT substr(status, 2) FROM tickets", fix: "-fix: the declared transitions"},
+		{name: "arrivaltime", rule: "assignstate/arrival-time", harm: overwritten(`meters.reading where [^:]*: got 0, want 1`), takes: jetStream, message: reading, newest: "SELECT reading FROM meters"},
 
 		{name: "ackbefore", rule: "earlyack/before-effect", harm: lostInCrash, takes: jetStream, message: parcel, applied: kept},
 		{name: "autoack", rule: "earlyack/auto-ack", harm: lostInCrash, takes: rabbitMQ, message: parcel, applied: kept},
@@ -93,18 +93,18 @@ const (
 
 // Patterns for what the library finds wrong.
 const (
-	creditedTwice = `accounts.cents is 2, but should be 1`
+	creditedTwice = `accounts.cents where [^:]*: got 2, want 1`
 	parcelLost    = `parcels lacks \{"id": "e0"\}`
-	// untrue is an event whose order is not paid, which can be told from either side.
-	untrue = `fails once, (orders.state is "new", but should be "paid"|the topic orders.paid gets the extra message|river_job has the extra row)`
+	// untrue is an event whose order is not paid.
+	untrue = `fails once, the request is not atomic: orders.state where id = "e0": got "new", want "paid"`
 )
 
 // The harms that several stories have.
 var (
-	eventLost      = harm{"request_1/^crash_at_publish", `crashes before publish orders.paid, the topic orders.paid never gets`}
+	eventLost      = harm{"request_1/^crash_at_publish", `crashes before publish orders.paid, the request is not atomic: the topic orders.paid never gets`}
 	eventUntrue    = harm{"request_1/^failure_at_COMMIT_after_UPDATE_orders", untrue}
-	jobLost        = harm{"request_1/^crash_at_WITH_river_job", `crashes before WITH river_job, river_job lacks \{"args.order": "e0"`}
-	lostCredit     = harm{"message_1/^crash_at_UPDATE_accounts", `crashes before UPDATE accounts, accounts.cents is 0, but should be 1`}
+	jobLost        = harm{"request_1/^crash_at_WITH_river_job", `crashes before WITH river_job, the request is not atomic: river_job lacks \{[^\n]*"args.order": "e0"`}
+	lostCredit     = harm{"message_1/^crash_at_UPDATE_accounts", `crashes before UPDATE accounts, accounts.cents where [^:]*: got 0, want 1`}
 	doubledCredit  = harm{"message_1/^duplicate$", `message 1 comes twice, ` + creditedTwice}
 	racedCredit    = harm{"message_1/^duplicate_race_at_UPDATE_accounts", `two replicas get message 1 at once, ` + creditedTwice}
 	doubledPayment = harm{"message_1/^duplicate$", `message 1 comes twice, payments has the extra row`}
@@ -117,7 +117,7 @@ func overwritten(difference string) harm {
 	return harm{"message_1_after_2/^late$", `(?s)message 1 comes after message 2.*` + difference}
 }
 
-// shortOutage is a number of attempts. In the default outage, a generated relay backs off for half a minute.
+// shortOutage is a number of attempts. In the default outage, a generated relay backs off for a minute and a half.
 const shortOutage = 3
 
 // subject returns st as the library runs it, with two messages.

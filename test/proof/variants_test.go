@@ -52,7 +52,7 @@ func variantStories() []story {
 	guard := func(repair string, message func(int) string, newest, table string) story {
 		return story{
 			name: strings.ReplaceAll(repair, "-", "_"), shows: []string{repair}, tables: []string{table},
-			harm:  overwritten(table + `.status is "(s0|paid)", but should be "(s1|shipped)"`),
+			harm:  overwritten(table + `.status where [^:]*: got "(s0|paid)", want "(s1|shipped)"`),
 			takes: jetStream, message: message, newest: "SELECT min(" + newest + ") FROM " + table, // a stray row counts too
 		}
 	}

@@ -19,8 +19,8 @@ var walletTests = map[string]struct{ test, finding, failure string }{
 	"relay":           {"TestRelay", "outboxrelay/mark-before-confirm", `crashes before publish.*the topic wallets.opened never gets`},
 	"confirmation":    {"TestRemind", "publishunconfirmed/no-acks", `no_confirmation.*the topic reminders never gets`},
 	"acknowledgement": {"TestCards", "earlyack/on-failure", `INSERT cards fails.*cards lacks`},
-	"duplicate":       {"TestCredit", "missinginbox/no-dedupe", `comes twice, wallets.cents is 700, but should be 600`},
-	"order":           {"TestLimit", "assignstate/unguarded", `wallets.daily_limit is 100`},
+	"duplicate":       {"TestCredit", "missinginbox/no-dedupe", `comes twice, wallets.cents where [^:]*: got 700, want 600`},
+	"order":           {"TestLimit", "assignstate/unguarded", `wallets.daily_limit where id = "ann": got 100`},
 }
 
 // TestPlansPointToTests checks that the plan for each bug of the wallets starts with its example, and that the repairs have no finding.
