@@ -295,7 +295,7 @@ func (f function) deliverOnce() (ff faultFreeRun, err error) {
 		relayActs = relayActs || slices.ContainsFunc(relay.Operations, op.Operation.IsOutgoing) ||
 			slices.ContainsFunc(now.Sources(), isNew)
 		hasRows = hasRows || slices.ContainsFunc(handled.Sources(), func(source string) bool {
-			return state.IsOutbox(source) || judge.Relay{Operations: relay.Operations}.Uses(source)
+			return state.IsOutbox(source) || usesTable(relay.Operations, source)
 		})
 		last := len(ends) - 1
 		ff.snapshots = append(ff.snapshots, now)

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -259,8 +260,18 @@ func (r *run) mayHoldLongLease(differences []state.Difference) bool {
 	defer r.mu.Unlock()
 	return r.faults.Last().IsInRelay && !slices.Contains(r.clock.Shifts, aDay) &&
 		slices.ContainsFunc(differences, func(d state.Difference) bool {
-			return d.Kind != state.Missing && r.relay.Uses(d.Source)
+			return d.Kind != state.Missing && usesTable(r.relay.Operations, d.Source)
 		})
+}
+
+// usesTable reports whether one of the operations is a statement on the given table, which is named
+// as in a snapshot.
+func usesTable(operations []op.Operation, table string) bool {
+	return slices.ContainsFunc(operations, func(o op.Operation) bool {
+		own := o.Table()
+		return strings.EqualFold(strings.TrimPrefix(own, "public."), table) ||
+			own != "" && strings.HasSuffix(table, "."+own)
+	})
 }
 
 // effects holds the part of a run's final state that is in no database: published messages, HTTP

@@ -55,16 +55,9 @@ type Acceptance struct {
 func (a Acceptance) covered(kind *fault.Kind, results []wrongResult) (names []string) {
 	what := strings.TrimPrefix(a.What, sometimes)
 	add := func(set ...string) {
-		var matches []wrongResult
-		for _, name := range set {
-			isOther := func(w wrongResult) bool { return name == "" || name != w.name && name != w.Name }
-			own := slices.DeleteFunc(slices.Clone(results), isOther)
-			if len(own) == 0 {
-				return
-			}
-			matches = append(matches, own...)
+		if !slices.ContainsFunc(set, func(name string) bool { return !slices.ContainsFunc(results, isNamed(name)) }) {
+			names = append(names, set...)
 		}
-		names = append(names, namesOf(matches)...)
 	}
 	needsNoFault := func(w wrongResult) bool { return w.name == what && (w.Kind == state.Duplicate || w.standsAlone()) }
 	if slices.ContainsFunc(results, needsNoFault) {
@@ -81,6 +74,14 @@ func (a Acceptance) covered(kind *fault.Kind, results []wrongResult) (names []st
 		}
 	}
 	return names
+}
+
+// isNamed returns a function that reports whether a wrong result has one of the names, with or
+// without its direction.
+func isNamed(names ...string) func(wrongResult) bool {
+	return func(w wrongResult) bool {
+		return slices.Contains(names, w.name) || w.Name != "" && slices.Contains(names, w.Name)
+	}
 }
 
 // coversScenario reports whether a tolerates the whole scenario s, whatever its wrong results are.
@@ -113,7 +114,7 @@ func (j *Judge) unaccepted(s *plan.Scenario, o *Outcome) (rest []wrongResult, us
 		for _, a := range j.Accepted {
 			if names := a.covered(kind, results); names != nil {
 				used = append(used, a)
-				rest = slices.DeleteFunc(rest, func(w wrongResult) bool { return slices.Contains(names, w.name) })
+				rest = slices.DeleteFunc(rest, isNamed(names...))
 			}
 		}
 		return rest, used

@@ -2,7 +2,6 @@ package judge
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/fault"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
@@ -65,25 +64,12 @@ func (r Relay) maySendTwice(f *fault.State) bool {
 		// A relay that runs at the same time as the handler may be between publishing a row and
 		// marking it as sent when the handler meets a fault or is paused.
 		return true
-	case r.HasLostClaim:
-		// The paused relay has lost its claim on the row, so the other replica's relay may rightly
-		// send the row too.
-		return true
-	default:
-		// The relays of two replicas race, and the test has paused the first relay. If the second
-		// relay has published nothing, the duplicate is a legitimate retry by the first relay,
-		// which gave up waiting for its paused publish.
-		return !r.HasRivalPublished
 	}
-}
-
-// Uses reports whether the relay has a statement on the given table.
-func (r Relay) Uses(table string) bool {
-	return slices.ContainsFunc(r.Operations, func(o op.Operation) bool {
-		own := o.Table()
-		return strings.EqualFold(strings.TrimPrefix(own, "public."), table) ||
-			own != "" && strings.HasSuffix(table, "."+own)
-	})
+	// The relays of two replicas race, and the test has paused the first relay. If that relay has lost
+	// its claim on the row, the second relay may rightly send the row too. If the second relay has
+	// published nothing, the duplicate is a retry by the first relay, which gave up waiting for its
+	// paused publish.
+	return r.HasLostClaim || !r.HasRivalPublished
 }
 
 // A Tolerance decides which differences from the expected final state are harmless. Its fields hold

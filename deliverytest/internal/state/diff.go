@@ -198,14 +198,9 @@ func (ph *Placeholders) compare(want, got Snapshot, duplicates map[entryKey][]ID
 	var extra Snapshot
 	for _, e := range surplus {
 		if k := e.key(); len(duplicates[k]) > 0 {
-			_, name, _ := strings.Cut(e.Source, ":")
-			list = append(list, Difference{
-				Kind:   Duplicate,
-				Source: e.Source,
-				ID:     duplicates[k][0],
-				Name:   "copies of " + name,
-				Text:   ph.describe(Duplicate, e, want),
-			})
+			d := ph.differenceOf(Duplicate, e, want)
+			d.ID = duplicates[k][0]
+			list = append(list, d)
 			duplicates[k] = duplicates[k][1:]
 		} else {
 			extra = append(extra, e)
@@ -214,12 +209,7 @@ func (ph *Placeholders) compare(want, got Snapshot, duplicates map[entryKey][]ID
 	for _, e := range missing {
 		i, fields := nearest(e, extra)
 		if i < 0 {
-			list = append(list, Difference{
-				Kind:   Missing,
-				Source: e.Source,
-				Name:   "missing " + e.Source,
-				Text:   ph.describe(Missing, e, want),
-			})
+			list = append(list, ph.differenceOf(Missing, e, want))
 			continue
 		}
 		for _, field := range fields {
@@ -237,12 +227,7 @@ func (ph *Placeholders) compare(want, got Snapshot, duplicates map[entryKey][]ID
 		extra = slices.Delete(extra, i, i+1)
 	}
 	for _, e := range extra {
-		list = append(list, Difference{
-			Kind:   Extra,
-			Source: e.Source,
-			Name:   "extra " + e.Source,
-			Text:   ph.describe(Extra, e, want),
-		})
+		list = append(list, ph.differenceOf(Extra, e, want))
 	}
 	rank := func(d Difference) string {
 		followsFromRow := strings.HasPrefix(d.Got, `"<new `) && strings.HasPrefix(d.Want, `"<new `)
@@ -250,6 +235,14 @@ func (ph *Placeholders) compare(want, got Snapshot, duplicates map[entryKey][]ID
 	}
 	slices.SortStableFunc(list, func(a, b Difference) int { return cmp.Compare(rank(a), rank(b)) })
 	return list
+}
+
+// differenceOf returns the difference for an entry that is missing, extra or duplicated. want is the
+// expected state.
+func (ph *Placeholders) differenceOf(kind Kind, e Entry, want Snapshot) Difference {
+	_, destination, _ := strings.Cut(e.Source, ":")
+	names := map[Kind]string{Missing: "missing " + e.Source, Extra: "extra " + e.Source, Duplicate: "copies of " + destination}
+	return Difference{Kind: kind, Source: e.Source, Name: names[kind], Text: ph.describe(kind, e, want)}
 }
 
 // nearest finds the candidate that is most likely a changed version of e: the row or message of the

@@ -137,11 +137,12 @@ func (ph *Placeholders) reordered(want, got Snapshot, isSameEntity func(a, b Row
 	for i, e := range bareWant {
 		positions[e.key()] = append(positions[e.key()], i)
 	}
-	// A message from a generated outbox has the key of its row, even on a broker without keys.
-	keys := want.outboxKeys()
-	for i, e := range want {
-		if key := keys[e.Row[idField]]; key != "" && e.Row[keyField] == "" {
-			numberedWant[i].Row[keyField] = key
+	// The generated relay keeps the order only within the key of a row. So a message from such a row
+	// has that key, even on a broker without keys.
+	for _, row := range want.outboxRows() {
+		i := slices.IndexFunc(want, func(e Entry) bool { return e.Row[idField] == row.Row["id"] })
+		if i >= 0 && !isBlank(row.Row["aggregateid"]) {
+			numberedWant[i].Row[keyField] = cmp.Or(want[i].Row[keyField], row.Row["aggregateid"])
 		}
 	}
 	originals := originalsOf(b)

@@ -9,53 +9,33 @@ import (
 // by its exact columns, whatever its name is. Only for that table does the library know what each
 // column means.
 
-// firstOutboxColumns lists the columns of version 1 of the generated outbox table.
-const firstOutboxColumns = "position id aggregatetype aggregateid type payload created_at published_at attempts retry_at"
-
-// generatedOutboxes lists the columns of each version of the generated outbox table.
-var generatedOutboxes = [][]string{
-	strings.Fields(firstOutboxColumns),
-	strings.Fields(firstOutboxColumns + " topic message_key headers tombstone refusals last_error parked_at"),
+// generatedOutboxes holds the sorted columns of each version of the generated outbox table.
+var generatedOutboxes = []string{
+	"aggregateid aggregatetype attempts created_at id payload position published_at retry_at type",
+	"aggregateid aggregatetype attempts created_at headers id last_error message_key parked_at payload " +
+		"position published_at refusals retry_at tombstone topic type",
 }
 
-// isGeneratedOutboxRow reports whether e is a table row with exactly the columns of a generated
-// outbox.
-func (e Entry) isGeneratedOutboxRow() bool {
-	if !IsTable(e.Source) || e.Row["aggregatetype"] == "" {
-		return false
-	}
-	has := map[string]bool{}
-	for field := range e.Row {
-		column, _, _ := strings.Cut(field, ".")
-		has[column] = true
-	}
-	return slices.ContainsFunc(generatedOutboxes, func(columns []string) bool {
-		return len(columns) == len(has) && !slices.ContainsFunc(columns, func(c string) bool { return !has[c] })
+// outboxRows returns the table rows in snap that have exactly the columns of a generated outbox.
+func (snap Snapshot) outboxRows() Snapshot {
+	return slices.DeleteFunc(slices.Clone(snap), func(e Entry) bool {
+		columns := map[string]bool{}
+		for field := range e.Row {
+			columns[columnOf(field)] = true
+		}
+		return !IsTable(e.Source) || !slices.Contains(generatedOutboxes, strings.Join(sortedKeys(columns), " "))
 	})
 }
+
+// columnOf returns the column that holds a field of a table row, such as "payload" for the field
+// "payload.cents".
+func columnOf(field string) string { return strings.SplitN(field, ".", 2)[0] }
 
 // RelayAttempts returns a filter that selects the columns in which the generated relay records its
 // failed attempts, for each generated outbox table that has a row in snap.
 func (snap Snapshot) RelayAttempts() Filter {
-	isOutbox := map[string]bool{}
-	for _, e := range snap {
-		isOutbox[e.Source] = isOutbox[e.Source] || e.isGeneratedOutboxRow()
-	}
+	rows := snap.outboxRows()
 	return func(source, field string) bool {
-		column, _, _ := strings.Cut(field, ".")
-		return isOutbox[source] && slices.Contains([]string{"attempts", "retry_at", "refusals", "last_error"}, column)
+		return slices.Contains([]string{"attempts", "retry_at", "refusals", "last_error"}, columnOf(field)) && rows.Has(source)
 	}
-}
-
-// outboxKeys maps the ID of each row of a generated outbox in snap to the key within which the
-// generated relay keeps the order of messages. Both are JSON literals. A row without a key is left
-// out.
-func (snap Snapshot) outboxKeys() map[string]string {
-	keys := map[string]string{}
-	for _, e := range snap {
-		if e.isGeneratedOutboxRow() && !isBlank(e.Row["aggregateid"]) {
-			keys[e.Row["id"]] = e.Row["aggregateid"]
-		}
-	}
-	return keys
 }

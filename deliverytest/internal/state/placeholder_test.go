@@ -128,6 +128,20 @@ func TestIDOfDuplicate(t *testing.T) {
 	}
 }
 
+// The generated relay sends different keys concurrently, whatever else their messages share.
+func TestOrderOfGeneratedOutbox(t *testing.T) {
+	const row = `outbox {"position": 1, "aggregatetype": "t", "type": "t", "payload": {}, "created_at": 0, ` +
+		`"published_at": 0, "attempts": 0, "retry_at": null, "id": %q, "aggregateid": %q}`
+	a, b := `publish:e {"(id)": "a", "account_id": "ann"}`, `publish:e {"(id)": "b", "account_id": "ann"}`
+	for secondKey, want := range map[string]string{"k1": "order of publish:e", "k2": ""} {
+		rows := of(fmt.Sprintf(row, "a", "k1"), fmt.Sprintf(row, "b", secondKey))
+		got := NewPlaceholders(nil, "").Reordered(append(of(a, b), rows...), append(of(b, a), rows...))
+		if names(got) != want {
+			t.Errorf("with the keys k1 and %s, got %q, want %q", secondKey, names(got), want)
+		}
+	}
+}
+
 func TestShiftedTimes(t *testing.T) {
 	const by = time.Hour + 433*time.Second
 	fixed := func(d time.Duration) string {
