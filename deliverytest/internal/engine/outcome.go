@@ -181,8 +181,8 @@ func (t *Test) compare(scenario *plan.Scenario, e *execution) *judge.Outcome {
 	// the value is generated.
 	if differs() && t.comparedAt.Before(e.ended) {
 		if err := t.learn(t.template); err != nil {
-			e.Err = &judge.Problem{Kind: judge.Misuse, Text: err.Error()}
-			return &e.Outcome
+			// The error has the trace of the fault-free run.
+			return &judge.Outcome{Err: &judge.Problem{Kind: judge.Misuse, Text: err.Error()}}
 		}
 		differs()
 	}

@@ -362,7 +362,7 @@ func TestLossWithoutFault(t *testing.T) {
 	runCases(t, []testCase{
 		{
 			name: "a producer hangs", service: service{handle: producing(1)}, messages: 2, only: "message 2/crash at INSERT", records: true,
-			fails: []string{"no Accept"}, says: doubts + ".*the golden file lack it",
+			fails: []string{"no Accept"}, says: doubts + ".*the golden file lacks it",
 		},
 		{
 			name: "the producer of a program hangs", service: consumer(settleAfter(time.Second, producing(1))), messages: 2, only: "message 2/crash at INSERT", records: true,

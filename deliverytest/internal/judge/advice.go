@@ -21,10 +21,11 @@ func (j *Judge) advice(g *group) (lines []string) {
 		// Accepting this result would leave the loss in the golden file.
 		source := g.results[i].Source
 		return []string{
-			"A mere restart sends that too, so the fault-free run and the golden file lack it: " +
-				"the service loses it without any fault.",
+			"A mere restart sends that too. So either the service loses it without any fault, and the golden " +
+				"file lacks it, or the service remembers only in memory what it has sent.",
 			fmt.Sprintf("If each process sends it only once on purpose, add to Ignore: %q", source),
-			"The usual fix is to find what stops the sender, such as a channel of results that nobody reads.",
+			"The usual fix is to find what stops the sender, such as a producer whose results nobody reads, " +
+				"or to store what was sent.",
 		}
 	}
 	// A timeout gets no Accept: its scenario has not finished, so accepting the timeout would hide
@@ -71,18 +72,19 @@ func (j *Judge) ignorePatterns(g *group) []string {
 		differences = append(differences, w.Difference)
 	}
 	if !g.results[0].isHalfDone {
-		return j.bookkeeping(differences)
+		return j.bookkeeping(differences, g.IsInRelay)
 	}
 	// A half-done request becomes atomic if either of its sides is left out.
-	if patterns := j.bookkeeping(g.Done); patterns != nil {
+	if patterns := j.bookkeeping(g.Done, g.IsInRelay); patterns != nil {
 		return patterns
 	}
-	return j.bookkeeping(g.Undone)
+	return j.bookkeeping(g.Undone, g.IsInRelay)
 }
 
 // bookkeeping returns the quoted patterns for Service.Ignore that cover the differences, or nil
 // unless each difference looks like a record of attempts, a lock, a cache, a counter or a log.
-func (j *Judge) bookkeeping(differences []state.Difference) (patterns []string) {
+// isInRelay says whether the fault has hit a relay.
+func (j *Judge) bookkeeping(differences []state.Difference, isInRelay bool) (patterns []string) {
 	isMainStore := !slices.ContainsFunc(j.FaultFree.Sources(), func(source string) bool {
 		return state.IsTable(source) && !isKey(source)
 	})
@@ -91,10 +93,13 @@ func (j *Judge) bookkeeping(differences []state.Difference) (patterns []string) 
 		return state.IsTable(d.Source) && words.Bookkeeping.MatchString(column)
 	}
 	for _, d := range differences {
-		// A time beside a count of attempts is mostly the time of the next attempt.
-		isBackoff := d.IsTime() && slices.ContainsFunc(differences, func(other state.Difference) bool {
+		// A time or a higher number beside a count of attempts mostly belongs to the next attempt. So
+		// does a time that a relay has stored differently after its fault.
+		isBesideAttempts := slices.ContainsFunc(differences, func(other state.Difference) bool {
 			return other.Source == d.Source && isNamed(other)
 		})
+		isBackoff := isBesideAttempts && (d.IsTime() || isInRelay && d.Excess() > 0) ||
+			isInRelay && state.IsTable(d.Source) && d.Lateness() != 0
 		switch {
 		case isKey(d.Source) && !isMainStore,
 			state.IsTable(d.Source) && (j.isOnlyAfterFault(d) || words.Bookkeeping.MatchString(d.Source)):

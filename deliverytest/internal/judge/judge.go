@@ -117,8 +117,7 @@ func (j *Judge) Decide(s *plan.Scenario, outcomes []*Outcome, pattern string) Ve
 	var accepted []string
 	for _, o := range outcomes {
 		if o.Err != nil && o.problem() == Misuse {
-			return Verdict{Aborted, fmt.Sprintf("cannot tell what happens if %s: %v.\nWhat happened:\n%s",
-				s.When, o.Err, o.Trace.Located(j.Locate))}
+			return Verdict{Aborted, j.explainMisuse(s, o)}
 		}
 		j.tolerated = addNew(j.tolerated, o.Tolerated...)
 		results, used := j.unaccepted(s, o)

@@ -187,6 +187,7 @@ func TestAdvice(t *testing.T) {
 		r.Differences = differences
 		return r
 	}
+	inRelay := func(r execution) execution { r.IsInRelay = true; return r }
 	const ignore = "^If these only hold [^\n]* add to Ignore: "
 	const noIgnore = "^Failure 1 of 1"
 	backoff := change("outbox", "due", `"<now+2m>"`, `"<now+1m>"`)
@@ -197,6 +198,8 @@ func TestAdvice(t *testing.T) {
 		{crash("COMMIT").with(TimedOut), "-run 'PATTERN'$"},
 		{differing(change("tokens", "last_seen_at", `"<now>"`, "null")), ignore + `"tokens.last_seen_at"\n`},
 		{differing(change("outbox", "attempts", "2", "1"), backoff), ignore + `"outbox.attempts", "outbox.due"\n`},
+		{inRelay(differing(backoff)), ignore + `"outbox.due"\n`},
+		{inRelay(differing(change("wallets", "cents", "2", "1"))), noIgnore},
 		{differing(change("redis:hits:*", "value", "2", "1")), ignore + `"redis:hits:\*"\n`},
 		{differing(change("outbox", "attempts", "2", "1"), change("outbox", "sent", "false", "true")), noIgnore},
 		{differing(change("orders", "paid_at", "null", `"<now>"`)), noIgnore + `.*Accept\("crash: orders.paid_at", `},

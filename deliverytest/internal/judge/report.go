@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/deliverytest/internal/plan"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
@@ -44,6 +45,15 @@ func (j *Judge) Reports() (texts []string) {
 		texts = append(texts, fmt.Sprintf("Failure %d: %s", i+1, j.report(g, i < tracedReports)))
 	}
 	return texts
+}
+
+// explainMisuse returns the text for a scenario that the test's setup or its machine has ended.
+func (j *Judge) explainMisuse(s *plan.Scenario, o *Outcome) string {
+	text := fmt.Sprintf("cannot tell what happens if %s: %v", s.When, o.Err)
+	if trace := o.Trace.Located(j.Locate); trace != "" {
+		text += ".\nWhat happened:\n" + trace
+	}
+	return text
 }
 
 // count returns a number with its noun, such as "1 failure" or "3 failures".
