@@ -66,7 +66,7 @@ func TestSeparateBugs(t *testing.T) {
 		{
 			name: "a counter and no transaction", service: counting(pay(false)), method: plan.Requests, only: "crash|failure|late", accept: []string{counter},
 			fails: []string{"crash, failure, late answer: payments and visits without accounts"},
-			says:  `Done, although the request has failed:\n +payments has the extra row .*Not done:\n +accounts.cents where id = "ann": got 0, want 100`,
+			says:  `Done, although the request has failed[^\n]*\n +payments has the extra row .*Not done[^\n]*\n +accounts.cents where id = "ann": got 0, want 100`,
 		},
 		{name: "a note that may be lost", service: thanking(pay(true)), method: plan.Requests, only: "crash|failure|late", fails: thanks},
 		{

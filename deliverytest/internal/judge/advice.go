@@ -124,9 +124,8 @@ func (j *Judge) usualFix(g *group) fault.Fix {
 		return slices.ContainsFunc(slices.Concat(differences, g.Done, g.Undone), is)
 	}
 	isSent := func(d state.Difference) bool { return state.IsSent(d.Source) }
-	isRepeatedCall := func(d state.Difference) bool {
-		return d.Kind == state.Duplicate && strings.HasPrefix(d.Source, state.CallPrefix)
-	}
+	isCall := func(d state.Difference) bool { return strings.HasPrefix(d.Source, state.CallPrefix) }
+	isRepeatedCall := func(d state.Difference) bool { return d.Kind == state.Duplicate && isCall(d) }
 	switch w := g.results[0]; {
 	case w.name == earlyAck:
 		return fault.Fix{Text: "acknowledge a message only after its work is stored", Rule: "earlyack"}
@@ -136,18 +135,22 @@ func (j *Judge) usualFix(g *group) fault.Fix {
 		return fault.Fix{Text: "send the rows of one key in the order of a sequence, and to stop at the first failure", Rule: "outboxrelay"}
 	case has(isRepeatedCall):
 		return fault.Fix{Text: "send the same idempotency key with each attempt", Rule: "effectunkeyed"}
+	case g.Kind.MayStall && !has(func(d state.Difference) bool { return !j.isOnlyAfterFault(d) }):
+		return fault.Fix{} // the service has gone on, and has only kept a dead letter or a log
 	case g.Kind.Fix.Text != "":
 		return g.Kind.Fix
 	case g.Err != nil:
 		return fault.Fix{Text: "try again after the error, or to exit so that the service is started again"}
-	case !w.isHalfDone && !has(func(d state.Difference) bool { return !j.isOnlyAfterFault(d) }):
-		return fault.Fix{Text: "try again after a temporary error, and to leave nothing behind that takes it for final"}
+	case !w.isHalfDone && has(j.isOnlyAfterFault):
+		return fault.Fix{Text: "keep trying after a temporary error, and not to treat that error as final"}
 	case g.IsInRelay && w.Kind == state.Duplicate:
 		return fault.Fix{Text: "give each message an ID, such as a field event_id, by which a consumer can skip a duplicate"}
 	case g.IsInRelay:
 		return fault.Fix{Text: "mark an outbox row only after its publish is confirmed, and to retry without a limit", Rule: "outboxrelay"}
+	case w.isHalfDone && has(isCall):
+		return fault.Fix{Text: "store the intent first, and to let a worker repeat the call with an idempotency key until its result is stored", Rule: "effectunkeyed"}
 	case has(isSent) && (w.isHalfDone || !has(func(d state.Difference) bool { return !isSent(d) })):
-		return fault.Fix{Text: "store the message in a transactional outbox, together with the write", Rule: "publishoutsidetx"}
+		return fault.Fix{Text: "store what is to be sent in a transactional outbox, together with the write", Rule: "publishoutsidetx"}
 	case g.IsSwallowed:
 		return fault.Fix{Text: "return the error, so that the message comes again or the request fails", Rule: "earlyack"}
 	case w.isHalfDone:

@@ -108,7 +108,7 @@ type Verdict struct {
 func (j *Judge) Decide(s *plan.Scenario, outcomes []*Outcome, pattern string) Verdict {
 	j.judged++
 	if len(outcomes) == 0 {
-		return Verdict{Skipped, "the service does not try again, so see its " + s.Shorter.Label()}
+		return Verdict{Skipped, "the service does not try again, so this is the same as the scenario " + s.Shorter.Label()}
 	}
 	failedBefore := len(j.failed)
 	fail := func(o *Outcome, results ...wrongResult) {
@@ -177,8 +177,8 @@ func (j *Judge) familyOf(f *failure) string {
 	return f.Kind.Name
 }
 
-// groups groups the failures so far. Each group shows its first plain duplicate, or else its first
-// failure.
+// groups groups the failures so far. Each group shows its first plain duplicate, or else the first
+// failure of the kind of fault that comes first in [fault.Table], which starts with the plainest kinds.
 func (j *Judge) groups() (groups []*group) {
 	byKey := map[string]*group{}
 	for _, f := range j.failed {
@@ -190,7 +190,8 @@ func (j *Judge) groups() (groups []*group) {
 		}
 		g := byKey[key]
 		g.members = append(g.members, f)
-		if f.Kind.IsPlainDuplicate && !g.Kind.IsPlainDuplicate {
+		isPlainer := f.Kind.IsPlainDuplicate || slices.Index(fault.Table, f.Kind) < slices.Index(fault.Table, g.Kind)
+		if isPlainer && !g.Kind.IsPlainDuplicate {
 			g.failure = f
 		}
 	}

@@ -71,6 +71,7 @@ func (f *failure) summary() string {
 	if w.isHalfDone {
 		text = "the request is not atomic: " + f.lacking()[0].Text
 	}
+	text = state.Shorten(text, 160)
 	if others := len(namesOf(f.results)) - 1; others > 0 {
 		text += fmt.Sprintf(" (and %d more)", others)
 	}
@@ -114,8 +115,8 @@ func (f *failure) differenceLines() []string {
 		return linesFor(f.results, "")
 	}
 	return slices.Concat(
-		[]string{"Done, although the request has failed:"}, linesFor(named(f.Done), "  "),
-		[]string{"Not done:"}, linesFor(named(f.lacking()), "  "),
+		[]string{"Done, although the request has failed (compared with no effect):"}, linesFor(named(f.Done), "  "),
+		[]string{"Not done (compared with a success):"}, linesFor(named(f.lacking()), "  "),
 		linesFor(f.results[1:], "Besides, "))
 }
 

@@ -250,13 +250,13 @@ func (t Trace) Located(locate func(text string) string) string {
 		}
 		if i < len(lines) && l.kind == operation && locate != nil {
 			positions[i] = locate(strings.TrimPrefix(l.text, OutsideTx))
-			width = max(width, len(positions[i]))
+			if positions[i] != "" {
+				positions[i] += "  "
+			}
+			width = min(max(width, len(positions[i])), widestColumn)
 		}
 	}
 	hasSeveral := len(processes) > 1
-	if width > 0 {
-		width += len("  ")
-	}
 
 	shown := slices.Clone(t.messages[max(0, len(t.messages)-shownMessages):])
 	number := 0
@@ -304,6 +304,9 @@ func (t Trace) Located(locate func(text string) string) string {
 	}
 	return b.String()
 }
+
+// widestColumn limits how far a trace indents its operations to align them after their positions.
+const widestColumn = 36
 
 // shownMessages is the number of messages whose content a trace shows. They are the messages that
 // were delivered last, since the fault mostly hits one of them.

@@ -29,7 +29,7 @@ type Index struct {
 	// mu guards the fields below.
 	mu sync.Mutex
 	// lines maps the text of an SQL statement or another traced call to its position. The position
-	// is zero if the text occurs on several lines.
+	// has no file if the text occurs on several lines.
 	lines map[string]position
 	// modules has a key for the root directory of each module. The value is true once the module
 	// has been read.
@@ -48,6 +48,8 @@ type position struct {
 	file string
 	// line is the number of the line, counted from 1.
 	line int
+	// isInTest is true if the file is a _test.go file.
+	isInTest bool
 }
 
 // NewIndex returns an index of the running test binary, and of the Go module that contains the
@@ -132,13 +134,16 @@ func (x *Index) AddCall(text string) {
 }
 
 // add records a source position for the text of an SQL statement or another traced call. If the
-// text already has another position, add marks the text as ambiguous. The caller must hold x.mu.
+// text already has another position, add marks the text as ambiguous, unless only one of the two
+// positions is outside a test. The caller must hold x.mu.
 func (x *Index) add(text, file string, line int) {
-	at := position{filepath.ToSlash(file), line}
-	if earlier, isKnown := x.lines[text]; isKnown && earlier != at {
-		at = position{}
+	at := position{filepath.ToSlash(file), line, strings.HasSuffix(file, "_test.go")}
+	switch earlier, isKnown := x.lines[text]; {
+	case !isKnown, earlier.isInTest && !at.isInTest:
+		x.lines[text] = at
+	case earlier != at && earlier.isInTest == at.isInTest:
+		x.lines[text] = position{isInTest: at.isInTest}
 	}
-	x.lines[text] = at
 }
 
 // Locate returns the position, such as "orders/store.go:12", of the code that makes the SQL

@@ -10,10 +10,11 @@ import (
 func TestLocate(t *testing.T) {
 	dir := t.TempDir()
 	for name, text := range map[string]string{
-		"go.mod": "module m",
-		"a.go":   "package m\n\nconst a = `-- name: A\nUPDATE a\n\tSET n = 1`\nconst b = \"SELECT b\"",
-		"c/c.go": "package c\nconst c = \"DELETE FROM c \" +\n\"WHERE n = 1\"",
-		"b.go":   "package m\nconst c = \"SELECT b\"",
+		"go.mod":    "module m",
+		"a.go":      "package m\n\nconst a = `-- name: A\nUPDATE a\n\tSET n = 1`\nconst b = \"SELECT b\"",
+		"c/c.go":    "package c\nconst c = \"DELETE FROM c \" +\n\"WHERE n = 1\"",
+		"a_test.go": "package m\nconst d = \"UPDATE a SET n = 1\"",
+		"b.go":      "package m\nconst c = \"SELECT b\"",
 	} {
 		if err := os.MkdirAll(filepath.Join(dir, "c"), 0o777); err != nil {
 			t.Fatal(err)

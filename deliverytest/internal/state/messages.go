@@ -153,6 +153,9 @@ func (ph *Placeholders) reordered(want, got Snapshot, isSameEntity func(a, b Row
 			continue
 		}
 		at := positions[k][0]
+		if slices.Contains(sent[e.Source], at) {
+			continue // the message is sent again with a new ID
+		}
 		early := slices.IndexFunc(sent[e.Source], func(other int) bool {
 			return other > at && isSameEntity(numberedWant[other].Row, numberedWant[at].Row)
 		})

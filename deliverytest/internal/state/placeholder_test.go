@@ -128,6 +128,20 @@ func TestIDOfDuplicate(t *testing.T) {
 	}
 }
 
+// A message that is sent again with a new ID is an extra message, and not out of order.
+func TestRepeatIsInOrder(t *testing.T) {
+	event := func(n, step int) string {
+		return fmt.Sprintf(`publish:e {"key": "k", "event_id": %s, "step": %d}`, id(n), step)
+	}
+	want := of(event(1, 1), event(2, 2))
+	if got := NewPlaceholders(nil, "").Reordered(want, of(event(3, 1), event(4, 2), event(5, 1))); got != nil {
+		t.Errorf("got %q for a repeat", names(got))
+	}
+	if got := NewPlaceholders(nil, "").Reordered(want, of(event(4, 2), event(3, 1))); got == nil {
+		t.Error("a changed order passes")
+	}
+}
+
 // The generated relay sends different keys concurrently, whatever else their messages share.
 func TestOrderOfGeneratedOutbox(t *testing.T) {
 	const row = `outbox {"position": 1, "aggregatetype": "t", "type": "t", "payload": {}, "created_at": 0, ` +

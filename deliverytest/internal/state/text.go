@@ -15,8 +15,10 @@ import (
 // decides whether two states differ.
 
 // Short cuts text to 200 characters for a report, and appends "..." if it has cut anything off.
-func Short(text string) string {
-	const limit = 200
+func Short(text string) string { return Shorten(text, 200) }
+
+// Shorten cuts text to the given number of characters, and appends "..." if it has cut anything off.
+func Shorten(text string, limit int) string {
 	if runes := []rune(text); len(runes) > limit {
 		return string(runes[:limit]) + "..."
 	}
@@ -108,7 +110,7 @@ func (ph *Placeholders) showRow(e Entry, others Snapshot) string {
 	for _, name := range ph.fieldsByInterest(e, others) {
 		fields = append(fields, Quote(name)+": "+e.Row[name])
 	}
-	return Short("{" + strings.Join(fields, ", ") + "}")
+	return Shorten("{"+strings.Join(fields, ", ")+"}", 500)
 }
 
 // verbs holds the words with which a report says that a row, a message or an HTTP call is missing,
