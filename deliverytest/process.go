@@ -201,15 +201,16 @@ type Program struct {
 //
 //   - the database, the brokers, the Redis server and the stubbed HTTP APIs of p;
 //   - the addresses in [Program.Routes];
-//   - the loopback addresses that appear in [Program.Env] or [Program.Args].
+//   - the loopback addresses that appear in [Program.Env] or [Program.Args], apart from the default
+//     ports of the supported servers.
 //
 // A connection to the default port of one of the test's servers, such as 5432 or 9092, is
 // redirected to that server. For a broker or Redis, Start must first have asked for the server's
 // address or Sender. A redirected connection to the database may use TLS.
 //
-// That rule does not apply to a loopback address that appears in Env or Args, even on a default port.
-// With NATS_URL=nats://localhost:4222, the program connects to that port of your machine, and not
-// to the test's broker.
+// That rule also holds for a loopback address in Env or Args. With NATS_URL=nats://localhost:4222,
+// the program connects to the test's broker, or is refused if Start has not asked for one. Only
+// [Program.Routes] can lead such a port to a server on your machine.
 //
 // Connections to well-known telemetry services are refused without failing the test. Any other
 // connection is refused and fails the test.

@@ -98,7 +98,8 @@ type Policy struct {
 	// Routes holds the redirections that the test has declared.
 	Routes []Route
 	// Settings holds the program's environment variables and arguments. The program may connect to
-	// a local address that the test has passed in one of them.
+	// a local address that the test has passed in one of them, unless its port is the default port
+	// of a supported server.
 	Settings []string
 	// Own returns the address to connect to if the TCP address a belongs to something that the test
 	// runs: a stubbed HTTP API, a proxy or a program. Otherwise it returns "".
@@ -148,11 +149,13 @@ func (p *Policy) Decide(a Address) (Decision, string) {
 	switch {
 	case own != "":
 		return Redirect, own
-	case p.settingsHaveAddress(a):
-		return Keep, ""
 	case a.Network == "tcp" && p.Usual(a) != "":
 		return Redirect, p.Usual(a)
-	case p.settingsHavePort(a):
+	case a.Network == "tcp" && usualServers[a.Port] != "":
+		// A setting such as localhost:5432 is mostly copied from a sample file, and would lead to the
+		// developer's own server. Only a route may lead there.
+		return Refuse, ""
+	case p.settingsHaveAddress(a), p.settingsHavePort(a):
 		return Keep, ""
 	case words.TelemetryPort.MatchString(strconv.Itoa(a.Port)), words.TelemetryHost.MatchString(a.Host):
 		return Silence, ""
@@ -199,6 +202,7 @@ var usualServers = map[int]string{
 	5672: "call rabbitmqtest.URL(p) in Start",
 	4222: "call natstest.URL(p) in Start",
 	6379: "call redistest.Addr(p) in Start",
+	5432: "leave out the field Database of the Service",
 	3306: "add this to the Service: Database: mysqltest.Database",
 }
 

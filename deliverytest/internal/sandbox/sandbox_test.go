@@ -13,10 +13,11 @@ func TestDecide(t *testing.T) {
 		return Route{a, to}
 	}
 	policy := Policy{
-		Routes: []Route{route("cache.test:6379", "cache"), route("Mail.test", ""), route("mail.test:25", "smtp"), route("pay.test", ""), route("/run/a.sock", "/run/a.sock")},
+		Routes: []Route{route("cache.test:6379", "cache"), route("Mail.test", ""), route("mail.test:25", "smtp"), route("pay.test", ""), route("localhost:5672", "real"), route("/run/a.sock", "/run/a.sock")},
 		Settings: []string{
 			"A=http://127.0.0.1:7001/x", "B=localhost:7002,[::1]:7003", "C_PORT=7004", "-port", "7005", "D=:7006", "E=unix:///run/b.sock", "F=user:pw@tcp(127.0.0.1:7007)/db",
 			"REPORT_INTERVAL=7010", `M={"port":7008}`, "G=remote.test:7011", "H=notlocalhost:7012", "I=localhost:70130", "J=/var/run/c.sock", "K=http://localhost:8081", "DB_PORT=5432", "L=localhost:9092",
+			"N=nats://localhost:4222", "REDIS_PORT=6379", "O=amqp://127.0.0.1:5672",
 		},
 		Own: func(a Address) string {
 			return map[string]string{"localhost:8081": "own", "pay.test:443": "own"}[a.String()]
@@ -24,14 +25,15 @@ func TestDecide(t *testing.T) {
 		Usual: func(a Address) string { return map[int]string{5432: "usual", 9092: "usual"}[a.Port] },
 	}
 	for want, addresses := range map[string]string{
-		"keep":    "localhost:7001 127.0.0.1:7002 [::1]:7003 :7004 0.0.0.0:7005 udp/localhost:7006 localhost:7007 localhost:7008 localhost:9092 unix//run/a.sock unix//run/b.sock",
-		"refuse":  "localhost:7010 remote.test:7011 localhost:7011 localhost:7012 localhost:7013 remote.test:7001 remote.test:7004 cache.test:6380 udp/db.test:5432 unix//run/c.sock notsentry.io:443 localhost:8200",
+		"keep":    "localhost:7001 127.0.0.1:7002 [::1]:7003 :7004 0.0.0.0:7005 udp/localhost:7006 localhost:7007 localhost:7008 unix//run/a.sock unix//run/b.sock",
+		"refuse":  "localhost:4222 localhost:6379 localhost:7010 remote.test:7011 localhost:7011 localhost:7012 localhost:7013 remote.test:7001 remote.test:7004 cache.test:6380 udp/db.test:5432 unix//run/c.sock notsentry.io:443 localhost:8200",
 		"down":    "mail.test:587 MAIL.test.:465 pay.test:8443",
 		"silence": "collector:4317 localhost:4318 udp/localhost:8125 o1.ingest.sentry.io:443 unix//dev/log",
 		"cache":   "cache.test:6379",
+		"real":    "127.0.0.1:5672",
 		"smtp":    "mail.test:25",
 		"own":     "127.0.0.1:8081 pay.test:443",
-		"usual":   "db.test:5432 localhost:5432 192.0.2.1:9092",
+		"usual":   "db.test:5432 localhost:5432 localhost:9092 192.0.2.1:9092",
 	} {
 		for _, text := range strings.Fields(addresses) {
 			network, address, hasNetwork := strings.Cut(text, "/")

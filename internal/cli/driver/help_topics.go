@@ -72,9 +72,9 @@ host for tests. Give the service only the test's addresses:
   p.Serve(host, handler)         http://127.0.0.1:PORT, a stub of that HTTP API
 A program inherits no environment, and can connect only to these servers,
 whatever its .env says. Their default ports and the stubbed hosts are redirected
-to them. But a loopback address in Env or Args, such as localhost:4222, connects
-to that port of your machine. Any other connection fails the test, which prints
-the line to add. C code or a binary needs Program.Open.
+to them, even localhost:4222 in Env. A loopback address with another port in Env
+or Args connects to your machine. Any other connection fails the test, which
+prints the line to add. C code or a binary needs Program.Open.
 As Setup, deliverytest.Migrate(folder, inserts...) applies a folder of SQL files.
 A broker's Sender(p) sends the messages, or p.Sender(port) the HTTP requests.
 If the program also consumes what it publishes, list that topic in StopAt.
