@@ -363,12 +363,12 @@ func (x *connection) noteMessage(pkt packet) {
 	reply := strings.Join(pkt.args[min(2, len(pkt.args)):], "")
 	switch {
 	case strings.HasPrefix(reply, ackPrefix):
-		x.gate.Note("is delivered a message to " + subject)
+		x.gate.Note("receives a message to " + subject)
 		x.mu.Lock()
 		x.held[reply] = true
 		x.mu.Unlock()
 	case !x.isInbox(subject):
-		x.gate.Note("is delivered a message to " + subject)
+		x.gate.Note("receives a message to " + subject)
 		x.mu.Lock()
 		x.undelivered = max(0, x.undelivered-1)
 		x.mu.Unlock()

@@ -302,7 +302,7 @@ func (x *connection) translate(f frame) (response *frame, note string) {
 			ch.unacked[tag] = c.queue
 			x.unacked++
 		}
-		note = fmt.Sprintf("is delivered a message from the queue %s", ch.consumers[name].queue)
+		note = fmt.Sprintf("receives a message from the queue %s", ch.consumers[name].queue)
 		return replace(call(m).shortString(name).longLong(tag).octet(isAgain).shortString(exchange).raw(d.rest)), note
 	case basicReturn, basicAck, basicNack:
 		return ch.noteResponse(m, f.channel), ""

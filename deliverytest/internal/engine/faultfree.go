@@ -314,7 +314,7 @@ func (t *Test) compareRuns(r *run, again faultFreeRun, err error, hasSameSeed bo
 		if differences := r.diff(want, again.snapshots[i]); len(differences) > 0 && !isStarting {
 			var patterns []string
 			for _, d := range slices.Concat(differences, r.diff(t.FinalState(), again.snapshots[len(t.Messages)])) {
-				patterns = append(patterns, strconv.Quote(d.Pattern()))
+				patterns = append(patterns, narrowestPatterns(d, t.FinalState(), again.snapshots[len(t.Messages)])...)
 			}
 			slices.Sort(patterns)
 			return r.explain(fmt.Errorf("two runs end differently, so that nothing can be compared: in the second, %s.\n"+
@@ -323,4 +323,24 @@ func (t *Test) compareRuns(r *run, again faultFreeRun, err error, hasSameSeed bo
 		}
 	}
 	return nil
+}
+
+// narrowestPatterns returns the quoted patterns for the option Ignore that leave out d, a difference
+// between the final states of two fault-free runs. If both runs have sent equally many messages to
+// the topic of d, the patterns name only the fields of those messages. Ignoring the whole topic would
+// also take away its faults, and hide each lost or repeated message.
+func narrowestPatterns(d state.Difference, first, second state.Snapshot) (patterns []string) {
+	source := []string{d.Source}
+	if d.Kind == state.Changed || !state.IsSent(d.Source) || first.Count(source) != second.Count(source) {
+		return []string{strconv.Quote(d.Pattern())}
+	}
+	for _, e := range first {
+		for field := range e.Row {
+			inner := state.Difference{Source: e.Source, Field: field}
+			if e.Source == d.Source && !inner.IsHeader() {
+				patterns = append(patterns, strconv.Quote(inner.Pattern()))
+			}
+		}
+	}
+	return patterns
 }

@@ -305,11 +305,18 @@ func TestChance(t *testing.T) {
 			return err
 		}
 	}
+	var tosses atomic.Int32
 	const phantom = "failure: publish:credited without accounts"
 	runCases(t, []testCase{
 		{
 			name: "a loss in one of three tries", service: service{handle: everyThirdTime}, only: "failure at UPDATE",
 			fails: []string{"sometimes failure: accounts.cents too low + missing inbox"}, says: "only sometimes: in 1 of 3 tries",
+		},
+		{
+			name: "only the field of a random message is to be ignored", stops: `add to Ignore: "publish:coins.body"\n`,
+			service: service{handle: func(a *app, e event) error {
+				return errors.Join(setStatus(a, e), a.Publish("coins", []string{"heads", "tails"}[tosses.Add(1)%2]))
+			}},
 		},
 		{name: "a line with sometimes may stay unused", service: service{handle: credit}, accept: []string{"sometimes failure: missing inbox"}},
 		{

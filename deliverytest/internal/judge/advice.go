@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/fault"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
@@ -39,11 +40,15 @@ func (j *Judge) advice(g *group) (lines []string) {
 			lines = addNew(lines, fmt.Sprintf("If the service keeps dead letters there, add to DeadLetters instead: %q", w.Source))
 		}
 	}
+	opening := "The usual fix is to "
+	if j.ignorePatterns(g) != nil {
+		opening = "If this data does not matter, use the line for Ignore above. Otherwise the usual fix is to "
+	}
 	switch fix := j.usualFix(g); {
 	case fix.Rule != "":
-		lines = append(lines, "The usual fix is to "+fix.Text+":", "  deliverylint explain "+fix.Rule)
+		lines = append(lines, opening+fix.Text+":", "  deliverylint explain "+fix.Rule)
 	case fix.Text != "":
-		lines = append(lines, "The usual fix is to "+fix.Text+".")
+		lines = append(lines, opening+fix.Text+".")
 	}
 	return lines
 }
@@ -94,12 +99,12 @@ func (j *Judge) bookkeeping(differences []state.Difference, isInRelay bool) (pat
 	}
 	for _, d := range differences {
 		// A time or a higher number beside a count of attempts mostly belongs to the next attempt. So
-		// does a time that a relay has stored differently after its fault.
+		// does a time that a relay's fault has moved by about a day or less.
 		isBesideAttempts := slices.ContainsFunc(differences, func(other state.Difference) bool {
 			return other.Source == d.Source && isNamed(other)
 		})
 		isBackoff := isBesideAttempts && (d.IsTime() || isInRelay && d.Excess() > 0) ||
-			isInRelay && state.IsTable(d.Source) && d.Lateness() != 0
+			isInRelay && state.IsTable(d.Source) && d.Lateness() != 0 && d.Lateness().Abs() < 26*time.Hour
 		switch {
 		case isKey(d.Source) && !isMainStore,
 			state.IsTable(d.Source) && (j.isOnlyAfterFault(d) || words.Bookkeeping.MatchString(d.Source)):
@@ -145,6 +150,8 @@ func (j *Judge) usualFix(g *group) fault.Fix {
 		return fault.Fix{Text: "keep trying after a temporary error, and not to treat that error as final"}
 	case g.IsInRelay && w.Kind == state.Duplicate:
 		return fault.Fix{Text: "give each message an ID, such as a field event_id, by which a consumer can skip a duplicate"}
+	case g.IsInRelay && !has(isSent):
+		return fault.Fix{Text: "make the worker's writes in one transaction with the mark that its row is done"}
 	case g.IsInRelay:
 		return fault.Fix{Text: "mark an outbox row only after its publish is confirmed, and to retry without a limit", Rule: "outboxrelay"}
 	case w.isHalfDone && has(isCall):

@@ -199,6 +199,7 @@ func TestAdvice(t *testing.T) {
 		{differing(change("tokens", "last_seen_at", `"<now>"`, "null")), ignore + `"tokens.last_seen_at"\n`},
 		{differing(change("outbox", "attempts", "2", "1"), backoff), ignore + `"outbox.attempts", "outbox.due"\n`},
 		{inRelay(differing(backoff)), ignore + `"outbox.due"\n`},
+		{inRelay(differing(change("plans", "paid_until", `"<now+200d>"`, `"<now+100d>"`))), noIgnore + ".*in one transaction"},
 		{inRelay(differing(change("wallets", "cents", "2", "1"))), noIgnore},
 		{differing(change("redis:hits:*", "value", "2", "1")), ignore + `"redis:hits:\*"\n`},
 		{differing(change("outbox", "attempts", "2", "1"), change("outbox", "sent", "false", "true")), noIgnore},

@@ -77,8 +77,9 @@ func (ph *Placeholders) fieldsByInterest(e Entry, others Snapshot) []string {
 	ranks := map[string]int{}
 	for name, literal := range e.Row {
 		isID := words.EntityID.MatchString(name) || name == keyField || name == idField
-		isPlaceholder := strings.HasPrefix(literal, `"<`)
-		isTelling := strings.Contains(ph.messages, literal) || slices.ContainsFunc(others, func(other Entry) bool {
+		isPlaceholder := strings.HasPrefix(literal, `"<`) || strings.Contains(literal, "<new ")
+		isGiven := strings.Contains(ph.messages, literal)
+		isTelling := isGiven || slices.ContainsFunc(others, func(other Entry) bool {
 			return other.Source == e.Source && other.Row[name] != literal
 		})
 		switch {
@@ -89,6 +90,8 @@ func (ph *Placeholders) fieldsByInterest(e Entry, others Snapshot) []string {
 		case isPlaceholder:
 			ranks[name] = 4
 		case name == "id":
+			ranks[name] = -1
+		case isID && isGiven:
 			ranks[name] = 0
 		case isID:
 			ranks[name] = 1
