@@ -203,6 +203,8 @@ func (f function) drain(w *work, want []state.Snapshot) (ends []int, err error) 
 			return ends, nil
 		case !hasShifted: // the relay may be skipping a row until its lease or backoff ends
 			hasShifted = true
+			differences := f.differences(want, after)
+			f.locked(func() { f.beforeShifts = append(f.beforeShifts, differences) })
 			err = f.shiftTimes(anHour)
 		case f.mayHoldLongLease(f.differences(want, after)):
 			err = f.shiftTimes(aDay)

@@ -45,6 +45,17 @@ func TestOutages(t *testing.T) {
 		return err
 	}
 	limited := brokerConfig{deliveryLimit: 20}
+	// countingDeliveries returns each error of its publish, until it has stored the given number of attempts.
+	countingDeliveries := func(limit int) service {
+		return service{handle: func(a *app, e event) error {
+			rows, err := a.db.update("accounts", everyRow, func(r *row) { r.Version++ })
+			if err != nil || rows[0].Version >= limit {
+				return err
+			}
+			return a.announce(e.ID)
+		}}
+	}
+	ignoringCount := func(s *Spec) { s.Ignore = []string{"accounts.version"} }
 	doubling := consumer(settleAfter(0, func(a *app, e event) error {
 		for pause := time.Second; credit(a, e) != nil && a.sleep(pause); pause *= 2 {
 		}
@@ -99,6 +110,11 @@ func TestOutages(t *testing.T) {
 			})),
 			fails: []string{"failure: accounts.cents too low + missing inbox"},
 		},
+		{
+			name: "a handler gives up after ten deliveries", service: countingDeliveries(10), only: "outage at publish", configure: ignoringCount,
+			fails: []string{"outage: missing publish:credited"},
+		},
+		{name: "a handler's deliveries outlast the outage", service: countingDeliveries(13), only: "outage at publish", configure: ignoringCount, omits: "skipped"},
 		{name: "a shorter outage", service: service{handle: retrying(3, drop)}, only: "outage at BEGIN", configure: func(s *Spec) { s.Attempts = 2 }},
 		{name: "an outage without a retry repeats the failure", service: service{handle: credit}, only: "at BEGIN", says: "skipped message 1/outage at BEGIN"},
 		{name: "a dead letter comes again", service: service{handle: retrying(2, publishDeadLetter)}, configure: withDeadLetters},

@@ -42,12 +42,14 @@ type execution struct {
 
 // execute makes the runs for a scenario. Each run takes share slots of the semaphore that limits
 // parallel runs. execute returns nil, and makes no run, for an outage of a server that the service
-// does not use again after the first error: the scenario in which the request fails just once has
-// already tested that.
+// does not use again after the first error, unless the service may be counting its deliveries: the
+// scenario in which the request fails just once has already tested that.
 func (t *Test) execute(scenario *plan.Scenario, share int) []*execution {
 	if scenario.Shorter != nil {
 		shorter := t.executions[scenario.Shorter]()[0]
-		if shorter.Err == nil && !shorter.faults.Last().HasLaterOperation {
+		failure := shorter.faults.Last()
+		mayGiveUpLater := scenario.Script == plan.Redeliver && !failure.IsInRelay && failure.MayBeCounted()
+		if shorter.Err == nil && !failure.HasLaterOperation && !mayGiveUpLater {
 			return nil
 		}
 	}
@@ -124,6 +126,7 @@ func (t *Test) executeOnce(scenario *plan.Scenario, share int) *execution {
 	e.Trace = r.trace
 	e.faults = r.faults.Clone()
 	e.deleted = r.deleted
+	e.BeforeShifts = r.beforeShifts
 	e.hasRelayed = r.hasRelayed
 	e.hasExitedEarly = r.hasExitedEarly
 	e.IsSwallowed = r.faults.IsSwallowed()

@@ -364,6 +364,7 @@ func (prog *program) settle(_ int, want []state.Snapshot) error {
 		prog.watch.IsStranded = prog.faults.Last().IsInRelay &&
 			slices.ContainsFunc(differences, func(d state.Difference) bool { return prog.watch.IsPolled(d.Source) })
 		prog.onlyRelays = true
+		prog.beforeShifts = append(prog.beforeShifts, differences)
 		prog.mu.Unlock()
 		switch {
 		case !hasShifted:
@@ -449,6 +450,8 @@ func (prog *program) checkTime(c *call, multiple time.Duration) error {
 		last = ". The last that has happened is: " + prog.trace.LastLine()
 	}
 	lacksAck := last != "" && w.Delivery != nil && w.Counts[op.Acknowledgement] == 0
+	// A program that still waits for one of the test's servers is not to blame for its silence.
+	lacksAck = lacksAck && !p.IsBusy()
 	prog.mu.Unlock()
 
 	limit = limit.Round(time.Second)

@@ -104,6 +104,9 @@ type run struct {
 	// deleted has a key for each delete that has succeeded, with the number of rows or keys that it
 	// has removed.
 	deleted map[deletion]int
+	// beforeShifts holds the differences from the right state at each moment at which the engine has
+	// let time pass to give the service another chance.
+	beforeShifts [][]state.Difference
 	// unconfirmed lists the topics to which a client was publishing when a fault withheld the
 	// broker's confirmation; see [judge.Tolerance.Unconfirmed].
 	unconfirmed []string
@@ -267,6 +270,14 @@ func (r *run) lastFault() fault.Injection {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.faults.Last()
+}
+
+// failures returns how often the scenario's fault has made one operation fail so far. The caller
+// must not hold run.mu.
+func (r *run) failures() int {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.faults.Failures()
 }
 
 // giveUp ends the run early: it records a problem with the given kind and text, unless the run

@@ -6,6 +6,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/idle"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/judge"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/plan"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
@@ -60,20 +61,30 @@ func (r *run) deliver(want []state.Snapshot, queue ...int) error {
 	// message has succeeded.
 	const maxDeliveries = 5
 	wasDeadLetter := map[int]bool{}
+	// failed holds the latest delivery of each message, if that delivery has failed.
+	failed := map[int]*op.Work{}
 	for failedRounds := 0; len(queue) > 0; {
 		var again []int
 		var lastHandlerErr error
 		for _, i := range queue {
-			handlerErr, err := r.system.perform(handling(i))
+			w := handling(i)
+			failures := r.failures()
+			r.locked(func() { r.faults.Redelivered(failed[i], w.Work) })
+			handlerErr, err := r.system.perform(w)
 			if err != nil {
 				return err
+			}
+			if failed[i] != nil && r.failures() > failures {
+				failedRounds = 0 // the delivery has failed because the outage goes on
 			}
 			if handlerErr != nil {
 				again = append(again, i)
 				lastHandlerErr = handlerErr
+				failed[i] = w.Work
 				continue
 			}
 			failedRounds = 0
+			delete(failed, i)
 			switch isDeadLetter, err := r.conclude(i, want); {
 			case err != nil:
 				return err

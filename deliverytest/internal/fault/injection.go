@@ -1,6 +1,7 @@
 package fault
 
 import (
+	"slices"
 	"time"
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
@@ -143,6 +144,15 @@ func (f *Injection) inject(w *op.Work) Effect {
 	effect := f.Kind.Effect
 	effect.Lock = f.Lock
 	return effect
+}
+
+// MayBeCounted reports whether the delivery that the fault has hit was not acknowledged, and has
+// stored something on another server than the failing one. That may be a count of attempts, by
+// which the service gives up after several deliveries.
+func (f *Injection) MayBeCounted() bool {
+	return f.work != nil && !f.isAcknowledged && slices.ContainsFunc(f.work.Operations, func(o op.Operation) bool {
+		return o.Server != f.server && (o.Kind == op.Commit || o.Kind == op.Wrapped || o.Autocommits)
+	})
 }
 
 // isInjected reports whether the fault is no longer pending, not counting a fault that only pauses

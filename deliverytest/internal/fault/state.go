@@ -114,6 +114,17 @@ func (s *State) Requeued(r op.Requeue, now time.Time) {
 	}
 }
 
+// Redelivered is told that the message of the delivery failed comes again, as the delivery next. An
+// outage that has hit failed goes on in next if the service may be counting its attempts; see
+// [Injection.MayBeCounted].
+func (s *State) Redelivered(failed, next *op.Work) {
+	for i := range s.Injections {
+		if f := &s.Injections[i]; f.isDown() && f.work == failed && f.MayBeCounted() {
+			f.work = next
+		}
+	}
+}
+
 // Begin marks the next pending fault as injected. The code that drives a scenario calls Begin for a
 // fault that it injects itself, rather than through a proxy, such as the restart of a broker.
 func (s *State) Begin() { s.next().Phase = Active }

@@ -66,6 +66,13 @@ func (j *Judge) isOnlyAfterFault(d state.Difference) bool {
 	return d.Kind == state.Extra && !j.FaultFree.Has(d.Source)
 }
 
+// isStale reports whether d looks like a cache entry in Redis that keeps an old value, because it
+// was not deleted or not replaced. That is a bug, even in a cache.
+func (j *Judge) isStale(d state.Difference) bool {
+	isDeleted := slices.ContainsFunc(j.FaultFree, func(e state.Entry) bool { return e.Source == d.Source && e.IsRemoved })
+	return isKey(d.Source) && (d.Kind == state.Extra && isDeleted || d.Kind == state.Changed && d.Excess() == 0 && !d.IsTime())
+}
+
 // isKey reports whether source names keys in Redis, and not an SQL table.
 func isKey(source string) bool { return strings.HasPrefix(source, state.KeyPrefix) }
 
@@ -76,8 +83,20 @@ func (j *Judge) ignorePatterns(g *group) []string {
 	for _, w := range g.results {
 		differences = append(differences, w.Difference)
 	}
+	if slices.ContainsFunc(differences, j.isStale) {
+		return nil
+	}
+	if g.Done == nil && g.family != "" && g.Err == nil {
+		// The test lets time pass only while something differs. So if only bookkeeping differed at
+		// some moment, ignoring it also ends what the passing of time has added, such as a cleanup.
+		for _, differences := range append(slices.Clip(g.BeforeShifts), differences) {
+			if patterns := j.bookkeeping(differences, g.IsInRelay); patterns != nil {
+				return patterns
+			}
+		}
+	}
 	if !g.results[0].isHalfDone {
-		return j.bookkeeping(differences, g.IsInRelay)
+		return nil
 	}
 	// A half-done request becomes atomic if either of its sides is left out.
 	if patterns := j.bookkeeping(g.Done, g.IsInRelay); patterns != nil {

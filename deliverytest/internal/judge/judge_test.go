@@ -187,8 +187,12 @@ func TestAdvice(t *testing.T) {
 		r.Differences = differences
 		return r
 	}
+	aged := func(r execution, before ...state.Difference) execution {
+		r.BeforeShifts = [][]state.Difference{before}
+		return r
+	}
 	inRelay := func(r execution) execution { r.IsInRelay = true; return r }
-	const ignore = "^If these only hold [^\n]* add to Ignore: "
+	const ignore = "^If a wrong value [^\n]* add to Ignore: "
 	const noIgnore = "^Failure 1 of 1"
 	backoff := change("outbox", "due", `"<now+2m>"`, `"<now+1m>"`)
 	for _, test := range []struct {
@@ -201,6 +205,8 @@ func TestAdvice(t *testing.T) {
 		{inRelay(differing(backoff)), ignore + `"outbox.due"\n`},
 		{inRelay(differing(change("plans", "paid_until", `"<now+200d>"`, `"<now+100d>"`))), noIgnore + ".*in one transaction"},
 		{inRelay(differing(change("wallets", "cents", "2", "1"))), noIgnore},
+		{differing(change("redis:price:*", "value", `"old"`, `"new"`)), noIgnore},
+		{aged(differing(change("holds", "status", `"expired"`, `"held"`)), change("outbox", "attempts", "2", "1")), ignore + `"outbox.attempts"\n`},
 		{differing(change("redis:hits:*", "value", "2", "1")), ignore + `"redis:hits:\*"\n`},
 		{differing(change("outbox", "attempts", "2", "1"), change("outbox", "sent", "false", "true")), noIgnore},
 		{differing(change("orders", "paid_at", "null", `"<now>"`)), noIgnore + `.*Accept\("crash: orders.paid_at", `},

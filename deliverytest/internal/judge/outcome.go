@@ -11,6 +11,9 @@ type Outcome struct {
 	// Differences lists how the scenario's final state differs from the closest right state, apart
 	// from the tolerated differences.
 	Differences []state.Difference
+	// BeforeShifts holds what Differences would have been at each moment at which the test has let
+	// time pass, to give the service another chance. It only serves the advice in a report.
+	BeforeShifts [][]state.Difference
 	// Reordered has a difference for each topic whose messages are in a wrong order.
 	Reordered []state.Difference
 	// Done lists what a request has changed although it has failed, if the request has had some of

@@ -34,7 +34,7 @@ func (j *Judge) Reports() (texts []string) {
 	}
 	if ignorable != nil {
 		slices.Sort(patterns)
-		texts = append(texts, fmt.Sprintf("If these only hold attempts, locks, caches, counters or logs, add to Ignore: %s\n"+
+		texts = append(texts, fmt.Sprintf("If a wrong value in these does no harm, as in a count of attempts, add to Ignore: %s\n"+
 			"That line ends %s below.", strings.Join(patterns, ", "), count(len(ignorable), "failure")))
 	}
 	groups = append(bugs, ignorable...)

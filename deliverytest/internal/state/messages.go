@@ -72,11 +72,14 @@ func (ph *Placeholders) idOf(rows []splitEntry, originals []int, i int) IDKind {
 		fieldWith[unquote(literal)] = name
 		// A text from the initial database is older than the message, and so names something else.
 		isOlder := ph.seeded[literal] && literal[0] == '"'
-		isGenerated := slices.ContainsFunc(message.parts[name], func(p part) bool { return p.kind == generated })
+		has := func(kind partKind) bool {
+			return slices.ContainsFunc(message.parts[name], func(p part) bool { return p.kind == kind })
+		}
 		switch {
+		case has(clockTime): // a value that is made from the clock may differ in the next attempt
 		case words.MessageID.MatchString(name) && !isBlank(literal) && !isOlder && isOwn(name):
 			return MessageID
-		case isGenerated && isOwn(name):
+		case has(generated) && isOwn(name):
 			kind = UniqueValue
 		}
 	}

@@ -128,6 +128,15 @@ func TestIDOfDuplicate(t *testing.T) {
 	}
 }
 
+func TestClockIsNoID(t *testing.T) {
+	now := time.Date(2027, 1, 5, 10, 0, 30, 5, time.UTC)
+	event := of(fmt.Sprintf(`publish:e {"event_id": "7 %s"}`, now.Format(time.RFC3339Nano)))
+	event = event.At(Clock{Epoch: now, Began: now.Add(-time.Second), Ended: now.Add(time.Second)})
+	if d := NewPlaceholders(nil, "").Diff(event, append(event, event...)); len(d) != 1 || d[0].Kind != Duplicate || d[0].ID != NoID {
+		t.Errorf("got %+v", d)
+	}
+}
+
 // A message that is sent again with a new ID is an extra message, and not out of order.
 func TestRepeatIsInOrder(t *testing.T) {
 	event := func(n, step int) string {
