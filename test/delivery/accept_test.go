@@ -40,7 +40,7 @@ func acceptCases() []testCase {
 	const why = "the test knows"
 	return []testCase{
 		{name: "copy", only: "message_1/duplicate$", fails: `sms gets a second copy of \{"body": "now open"\}`, test: messages(plain)},
-		{name: "copyFromGoroutine", only: "message_1/duplicate$", fails: `publish sms  \[accept_test.go:\d+\]`, test: messages(newService("", func(ctx context.Context, a *app, e event) error {
+		{name: "copyFromGoroutine", only: "message_1/duplicate$", fails: `accept_test.go:\d+ +publish sms`, test: messages(newService("", func(ctx context.Context, a *app, e event) error {
 			sent := make(chan error)
 			go func() { sent <- a.Publish("sms", e.Status) }()
 			return cmp.Or(<-sent, setStatus(ctx, a, e))
@@ -48,9 +48,9 @@ func acceptCases() []testCase {
 		{name: "copyAccepted", test: messages(plain.Accept("copies of sms", why))},
 		{name: "copyWithNewID", fails: "sms gets the extra message", test: messages(traced.Accept("copies of sms", why))},
 		{name: "copyWithIgnoredID", test: messages(untraced.Accept("copies of sms", why))},
-		{name: "oneLineForOneBug", fails: `publish notices  \[accept_test.go:\d+\].*This cause fails \d\d scenarios[^\n]*\n[^\n]*\n[^\n]*Accept\("` + notices + `", "REASON"\)\n[^\n]*recorded`, test: messages(noticing(credit))},
+		{name: "oneLineForOneBug", fails: `Failure 1 of 1.*accept_test.go:\d+ +publish notices.*\d\d of \d\d scenarios fail.*` + suggests(notices), test: messages(noticing(credit))},
 		{name: "thatLineAccepted", test: messages(noticing(credit).Accept(notices, why))},
-		{name: "timeOfLastUse", fails: `time of last use, add to Ignore: "accounts.last_seen"\n[^\n]*recorded`, test: requests(touching)},
+		{name: "timeOfLastUse", fails: `add to Ignore: "accounts.last_seen"\s+That line ends 2 failures.*Failure 2 of 2`, test: requests(touching)},
 		{name: "unneededAcceptance", fails: `no scenario of Messages needs Accept\("copies of sms"\) at accept_test.go:\d+`, test: messages(newService("", setStatus).Accept("copies of sms", why))},
 		{name: "acceptanceWithoutReason", fails: "needs a reason", test: messages(plain.Accept("copies of sms", "REASON"))},
 	}

@@ -114,6 +114,6 @@ func clientCases() (cases []testCase) {
 	}
 	return append(cases, testCase{
 		name: "lost publishes are no ignored errors", only: firstMessage + "^no_confirmation", test: messages(publishing(twice, false)),
-		fails: `fails 2 scenarios.*Accept\("no confirmation: missing publish:events"`,
+		fails: `2 of 2 scenarios fail.*Accept\("no confirmation: missing publish:events"`,
 	})
 }

@@ -19,7 +19,7 @@ import (
 // This file tests closed programs, with the one in testdata/pay.
 
 const (
-	chargedTwice = `the call POST pay.test/charges takes effect twice with \{"\(query\).k": "xxxxx", "order": "o1"\}`
+	chargedTwice = `the call POST pay.test/charges takes effect twice with \{"order": "o1", "\(query\).k": "xxxxx"\}`
 	crashAtRow   = firstMessage + "^crash_at_INSERT"
 	lostAnswer   = firstMessage + "^lost_answer"
 )
@@ -83,7 +83,7 @@ func portableCases() []testCase {
 		pay("right", "", "", nil),
 		pay("no-key", crashAtRow, chargedTwice, nil),
 		pay("new-key", lostAnswer, chargedTwice+`.*Post "https://pay.test/charges\?k=xxxxx": EOF`, nil),
-		pay("unknown", lostAnswer, `if the answer to POST pay.test/charges is lost, payments.state is "declined"`, nil),
+		pay("unknown", lostAnswer, `if the answer to POST pay.test/charges is lost, payments.state[^:]*: got "declined"`, nil),
 		pay("budget", firstMessage+"^outage_at_POST", "if pay.test refuses each operation.*POST pay.test/charges never takes effect", nil),
 		pay("mail", "", `tries to connect to mail.test:587 by TCP.*Routes: map\[string\]string\{"mail.test:587": ADDRESS\}`, nil),
 	}

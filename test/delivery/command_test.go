@@ -65,7 +65,7 @@ func commandCases() []testCase {
 			occupied.test(t, occupied.service())
 		}},
 		with("no inherited variable", lockers{client: "nats", role: "none", flaw: "inspects"}, "",
-			`the program exits as it starts, with exit status 1.*The last output of the program:\s+A 6 variables, SECRET=""\s+A there is no role`, nil),
+			`the program exits as it starts, with exit status 1.*The last output of the program:\s+6 variables, SECRET=""\s+there is no role`, nil),
 		with("another database", lockers{client: "franz-go", role: "server", env: []string{"DATABASE=postgres://127.0.0.1:1/none"}}, "",
 			"request 1 fails: status 500.\\s+It has not connected to the address that the test has for the database", nil),
 		with("another broker", lockers{client: "franz-go", role: "consumer", env: []string{"BROKER=127.0.0.1:1"}}, "",
@@ -87,12 +87,12 @@ func commandCases() []testCase {
 		}),
 		withJanitor("1s"),
 		withJanitor("4s"),
-		with("a printed password", lockers{client: "nats", role: "talker"}, "", `A connects to postgres://\w+:xxxxx@127`, nil),
+		with("a printed password", lockers{client: "nats", role: "talker"}, "", `connects to postgres://\w+:xxxxx@127`, nil),
 		running("no path", deliverytest.Program{}, "the Program has no Path"),
 		running("a missing path", deliverytest.Program{Path: "missing"}, "missing: no such file"),
 		running("no main package", deliverytest.Program{Path: "."}, "holds the package delivery, and not a main package"),
 		running("a variable without a value", deliverytest.Program{Path: "lockers", Env: []string{"A=1", "B"}}, "element 1 of Env"),
-		running("a main package", deliverytest.Program{Path: "testdata/where"}, `exits as it starts.*A runs beside go.mod`),
+		running("a main package", deliverytest.Program{Path: "testdata/where"}, `exits as it starts.*runs beside go.mod`),
 	}
 }
 

@@ -49,17 +49,17 @@ func compareCases() (cases []testCase) {
 		cases = append(cases, twins(name, only, fails, test)...)
 	}
 
-	add("extendsFixedDate", again, `accounts.until is "2041-03-02T00:00:00\+00:00", but should be "2041-01-31`,
+	add("extendsFixedDate", again, `accounts.until[^:]*: got "2041-03-02T00:00:00\+00:00", want "2041-01-31`,
 		repeating("ALTER TABLE accounts ADD until timestamptz DEFAULT '2041-01-01Z'", `UPDATE accounts SET until = until + interval '30 days' WHERE id = $1`))
-	add("extendsFromNow", again, `accounts.until is "<now\+2h>", but should be "<now\+1h>"`,
+	add("extendsFromNow", again, `accounts.until[^:]*: got "<now\+2h>", want "<now\+1h>"`,
 		repeating("ALTER TABLE accounts ADD until timestamptz", `UPDATE accounts SET until = coalesce(until, now()) + interval '1 hour' WHERE id = $1`))
-	add("countLooksLikeTime", again, `accounts.bytes is \d+8192, but should be \d+4096`,
+	add("countLooksLikeTime", again, `accounts.bytes[^:]*: got \d+8192, want \d+4096`,
 		repeating("ALTER TABLE accounts ADD bytes bigint DEFAULT (extract(epoch FROM now())::bigint / 10000000 + 1) * 10000000", `UPDATE accounts SET bytes = bytes + 4096 WHERE id = $1`))
-	add("feeByTheClock", again, `accounts.fee is 14\d\d\.\d+, but should be "<about 72`,
+	add("feeByTheClock", again, `accounts.fee[^:]*: got 14\d\d\.\d+, want "<about 72`,
 		repeating("ALTER TABLE accounts ADD fee numeric(12,4) DEFAULT 0, ADD since timestamptz DEFAULT now() - interval '2 hours'",
 			`UPDATE accounts SET fee = fee + 0.1 * extract(epoch FROM now() - since) WHERE id = $1`))
 
-	add("amountBesideToken", "message_1/crash_at_INSERT_mails", `mails.body is "You have <new mails.body> cents: /r/<new mails.body>", but should be "You have 100 cents`, func(isFlawed bool) func(*testing.T) {
+	add("amountBesideToken", "message_1/crash_at_INSERT_mails", `mails.body[^:]*: got "You have <new mails.body> cents: /r/<new mails.body>", want "You have 100 cents`, func(isFlawed bool) func(*testing.T) {
 		return messages(newService("CREATE TABLE mails (id text PRIMARY KEY, body text)", func(ctx context.Context, a *app, e event) error {
 			return a.atomicUnless(ctx, isFlawed, func(db execer) error {
 				isNew, err := changes(ctx, db, claimSQL, e.ID)
@@ -83,7 +83,7 @@ func compareCases() (cases []testCase) {
 		}), first, second)
 	})
 
-	add("lostCountOfAttempts", "message_1/crash_at_UPDATE", "accounts.failed_attempts is 0, but should be 1", func(isFlawed bool) func(*testing.T) {
+	add("lostCountOfAttempts", "message_1/crash_at_UPDATE", "accounts.failed_attempts[^:]*: got 0, want 1", func(isFlawed bool) func(*testing.T) {
 		return messages(newService("ALTER TABLE accounts ADD failed_attempts int DEFAULT 0", func(ctx context.Context, a *app, e event) error {
 			return a.atomicUnless(ctx, isFlawed, func(db execer) error {
 				if isNew, err := changes(ctx, db, claimSQL, e.ID); err != nil || !isNew {
@@ -129,10 +129,10 @@ func compareCases() (cases []testCase) {
 			if isFlawed {
 				return map[string]any{"account_id": "ann", "cents": 100}, sent == nil
 			}
-			return map[string]any{"account_id": "ann", "cents": 100, "key": job}, sent == nil
+			return map[string]any{"account_id": "ann", "cents": 100, "idempotency_key": job}, sent == nil
 		}))
 	})
-	add("relayReorders", "request_1/^failure_at_relay_publish_bank$", `bank gets \{[^}]*"version": 2\} before \{[^}]*"version": 1\}.*"failure: order of publish:bank"`, func(isFlawed bool) func(*testing.T) {
+	add("relayReorders", "request_1/^failure_at_relay_publish_bank$", `bank gets \{[^}]*"version": 2\} before \{[^}]*"version": 1\}.*"sometimes order of publish:bank"`, func(isFlawed bool) func(*testing.T) {
 		return requests(working(2, func(job int, sent error) (map[string]any, bool) {
 			return map[string]any{"key": "k", "version": job}, sent == nil || isFlawed
 		}))

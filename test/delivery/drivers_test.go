@@ -39,7 +39,7 @@ func driverCases() (cases []testCase) {
 			return messages(s)
 		}
 		cases = append(cases, testCase{name: c.name, test: test(true)},
-			testCase{name: c.name + "Wrong", test: test(false), only: "message_1/duplicate_race_at_(COMMIT|UPDATE)", fails: "accounts.cents is 200, but should be 100.*waits for a lock"})
+			testCase{name: c.name + "Wrong", test: test(false), only: "message_1/duplicate_race_at_(COMMIT|UPDATE)", fails: "accounts.cents[^:]*: got 200, want 100.*waits for a lock"})
 	}
 	return cases
 }

@@ -38,7 +38,9 @@ type testCase struct {
 }
 
 // flawCases have the same verdicts in each dialect.
-func flawCases() []testCase { return slices.Concat(inboxCases(), orderCases(), relayCases()) }
+func flawCases() []testCase {
+	return slices.Concat(inboxCases(), orderCases(), relayCases(), uniqueKeyCases())
+}
 
 func allCases() []testCase {
 	return slices.Concat(flawCases(), resultCases(), compareCases(), acceptCases(), storedCases(), driverCases(), misuseCases(), httpCases(), lateAnswerCases(), quotingCases())
@@ -64,7 +66,7 @@ const caseVariable = "DELIVERY_CASE"
 
 func TestChild(t *testing.T) {
 	name := os.Getenv(caseVariable)
-	for _, c := range slices.Concat(allCases(), auxiliaryCases(), programCases(), serverCases(), closedCases(), operationCases(), flowCases(), timedCases(), mysqlCases(), redisCases(), []testCase{orphans, masked, noDatabase, tenStatements(10), tenStatements(100)}) {
+	for _, c := range slices.Concat(allCases(), auxiliaryCases(), programCases(), serverCases(), closedCases(), operationCases(), flowCases(), timedCases(), mysqlCases(), redisCases(), verdictCases(), []testCase{orphans, masked, noDatabase, tenStatements(10), tenStatements(100)}) {
 		if c.name == name {
 			t.Cleanup(func() { checkGoroutines(t) })
 			c.test(t)

@@ -117,7 +117,7 @@ func httpCases() []testCase {
 		{name: "httpRead", test: messages(calling(nil, func(ctx context.Context, _ *app, url string, e event) error {
 			return request(ctx, "GET", url+"/rates/"+rand.Text()+"1", "", "")
 		}))},
-		{name: "httpReadFails", only: firstMessage + "^failure_at_GET", fails: `if GET bank/limits fails once, accounts.status is "unchecked"`,
+		{name: "httpReadFails", only: firstMessage + "^failure_at_GET", fails: `if GET bank/limits fails once, accounts.status[^:]*: got "unchecked"`,
 			test: messages(calling(nil, func(ctx context.Context, a *app, url string, e event) error {
 				if request(ctx, "GET", url+"/limits", "", "") != nil {
 					return run(ctx, a.db, `UPDATE accounts SET status = 'unchecked'`)

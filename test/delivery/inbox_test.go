@@ -12,7 +12,7 @@ import (
 
 // inboxCases are handlers that apply a message twice or lose it, each after its right twin.
 func inboxCases() []testCase {
-	const twice, lost = `accounts.cents is 200, but should be 100`, `accounts.cents is 0, but should be 100`
+	const twice, lost = `accounts.cents[^:]*: got 200, want 100`, `accounts.cents[^:]*: got 0, want 100`
 	of := func(handle handler, events ...event) func(*testing.T) {
 		return messages(newService("", handle), events...)
 	}
@@ -35,7 +35,7 @@ func inboxCases() []testCase {
 				return errors.Join(run(ctx, tx, creditSQL, e.Account, e.Cents), run(ctx, tx, claimSQL, e.ID))
 			})
 		})},
-		{name: "ackOnFailure", only: "message_1/failure", fails: "BEGIN fails once, " + lost + `.*INSERT inbox fails once, .*FAILS.*fails 4 scenarios.*Accept\("failure: accounts.cents too low, missing inbox"`, test: of(func(ctx context.Context, a *app, e event) error {
+		{name: "ackOnFailure", only: "message_1/failure", fails: "BEGIN fails once, " + lost + `.*FAILS.*4 of \d+ scenarios fail.*Accept\("failure: accounts.cents too low \+ missing inbox"`, test: of(func(ctx context.Context, a *app, e event) error {
 			_ = credit(ctx, a, e)
 			return nil
 		})},
@@ -58,7 +58,7 @@ func inboxCases() []testCase {
 		})},
 
 		{name: "lockedBalance", test: of(readAndWrite(" FOR UPDATE"), first, second)},
-		{name: "lostUpdate", only: "messages_1_and_2", fails: "messages 1 and 2 at once, accounts.cents is 100, but should be 130", test: of(readAndWrite(""), first, second)},
+		{name: "lostUpdate", only: "messages_1_and_2", fails: "messages 1 and 2 at once, accounts.cents[^:]*: got 100, want 130", test: of(readAndWrite(""), first, second)},
 		{name: "deadlock", only: "(messages_1_and_2|recorded)", test: of(func(ctx context.Context, a *app, e event) error {
 			other := map[string]string{"ann": "bob", "bob": "ann"}[e.Account]
 			return a.once(ctx, e.ID, func(tx *sql.Tx) error {

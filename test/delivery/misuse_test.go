@@ -45,7 +45,7 @@ func misuseCases() []testCase {
 
 		{name: "errorWithPassword", fails: `message 1 fails: cannot use postgres://\w+:xxxxx@127`, test: of(func(_ context.Context, a *app, _ event) error { return errors.New("cannot use " + a.URL()) })},
 		{name: "panics", fails: `the handler ends in a panic: out of cheese.*misuse_test.go:\d+`, test: of(func(context.Context, *app, event) error { panic("out of cheese") })},
-		{name: "leavesTransactionOpen", only: "message_1/failure_at_cache", fails: `cannot tell.*a transaction that was left open.*To repeat this scenario[^\n]*\nFAIL`, test: messages(hasty(newService("", func(ctx context.Context, a *app, e event) error {
+		{name: "leavesTransactionOpen", only: "message_1/failure_at_cache", fails: `cannot tell.*a transaction that was left open.*To run only this one:\n[^\n]*\nFAIL`, test: messages(hasty(newService("", func(ctx context.Context, a *app, e event) error {
 			tx, err := a.db.BeginTx(ctx, nil)
 			if err == nil {
 				err = errors.Join(run(ctx, tx, guardSQL, e.Account, e.Status, e.Version), a.Step("cache DEL", func() error { return nil }))

@@ -26,6 +26,7 @@ import (
 var mysqlSample = []string{
 	"invoices right", "invoices marks-first",
 	"inbox", "checkOutside", "singleInsertWithoutKey", "ackOnFailure", "lostUpdate", "guardUnderLock", "guardWithoutLock", "outbox", "relayWithoutLock", "relayMarksFirst",
+	"eventWithUniqueKey", "eventWithoutUniqueKey",
 	"a lease in whole seconds", "a gap that is locked", "an error that is ignored", "a deadlock that is retried", "a deadlock that is ignored",
 	"a transaction that is repeated", "a statement that is repeated", "sqlx without its check", "GORM without its check",
 }
@@ -60,7 +61,7 @@ func mysqlCases() []testCase {
 		{name: "GORM without its check", only: duplicateRace + "_at_COMMIT", fails: creditedTwice + ".*waits for a lock", test: messages(withClient(gormOnMySQL, false))},
 
 		// PostgreSQL would refuse this commit.
-		{name: "an error that is ignored", only: failedWork, fails: "UPDATE accounts fails once, accounts.cents is 0.*FAILS.*COMMIT", test: messages(newService("", func(ctx context.Context, a *app, e event) error {
+		{name: "an error that is ignored", only: failedWork, fails: "UPDATE accounts fails once, accounts.cents[^:]*: got 0.*FAILS.*COMMIT", test: messages(newService("", func(ctx context.Context, a *app, e event) error {
 			return a.once(ctx, e.ID, func(tx *sql.Tx) error {
 				_ = run(ctx, tx, creditSQL, e.Account, e.Cents)
 				return nil
@@ -82,15 +83,15 @@ func mysqlCases() []testCase {
 		{name: "a gap that is locked", only: duplicateRace, test: messages(newService("CREATE TABLE payments (id text)", insertUnlessSeen))},
 
 		{name: "a read after the lock", only: race, test: messages(newService("", readsSnapshot(false)), first, second)},
-		{name: "a snapshot from before the lock", only: race, fails: "at once, accounts.cents is (30|100), but should be 130", test: messages(newService("", readsSnapshot(true)), first, second)},
+		{name: "a snapshot from before the lock", only: race, fails: "at once, accounts.cents[^:]*: got (30|100), want 130", test: messages(newService("", readsSnapshot(true)), first, second)},
 
 		{name: "a named lock", only: race, test: messages(newService("", underLock(func(e event) string { return e.Account })), first, second)},
-		{name: "a lock with the wrong name", only: race, fails: "at once, accounts.cents is 100, but should be 130", test: messages(newService("", underLock(func(e event) string { return e.ID })), first, second)},
+		{name: "a lock with the wrong name", only: race, fails: "at once, accounts.cents[^:]*: got 100, want 130", test: messages(newService("", underLock(func(e event) string { return e.ID })), first, second)},
 
 		{name: "a stored procedure with a key", only: duplicateRace, test: messages(inProcedure(""))},
 		{name: "a stored procedure without a key", only: duplicateRace, fails: creditedTwice, test: messages(inProcedure("ALTER TABLE inbox DROP PRIMARY KEY;"))},
 
-		{name: "a statement that commits", only: firstMessage + "^crash", fails: "crashes before UPDATE accounts, accounts.cents is 0", test: messages(newService("", func(ctx context.Context, a *app, e event) error {
+		{name: "a statement that commits", only: firstMessage + "^crash", fails: "crashes before UPDATE accounts, accounts.cents[^:]*: got 0", test: messages(newService("", func(ctx context.Context, a *app, e event) error {
 			return a.once(ctx, e.ID, func(tx *sql.Tx) error {
 				return errors.Join(run(ctx, tx, `CREATE TABLE IF NOT EXISTS archive (id int)`), run(ctx, tx, creditSQL, e.Account, e.Cents))
 			})

@@ -100,12 +100,12 @@ func lateAnswerCases() []testCase {
 	const late = "^(message|request)_1$/^late_answer"
 	return []testCase{
 		{name: "keepsClaim", only: late, test: messages(releasing(false))},
-		{name: "releasesClaim", only: late, fails: `if COMMIT takes effect, but its caller gets an error, accounts.cents is 200.*Accept\("late answer: accounts.cents too high"`, test: messages(releasing(true))},
+		{name: "releasesClaim", only: late, fails: `if COMMIT takes effect, but its caller gets an error, accounts.cents[^:]*: got 200.*Accept\("late answer: accounts.cents too high"`, test: messages(releasing(true))},
 		{name: "knowsTransientErrors", only: "message_1/^outage", test: messages(classifying(true))},
-		{name: "missesEOF", only: "message_1/^outage", fails: "from INSERT inbox on, accounts.cents is 0", test: messages(classifying(false))},
+		{name: "missesEOF", only: "message_1/^outage", fails: "from INSERT inbox on, accounts.cents[^:]*: got 0", test: messages(classifying(false))},
 		{name: "singleConnection", fails: "message 1 is never acknowledged", test: messages(single)},
 		{name: "retriesWithKey", test: requests(retrying(true))},
-		{name: "retriesWithoutKey", fails: `bank charge takes effect.*is 200, but should be 100`, test: requests(retrying(false))},
+		{name: "retriesWithoutKey", fails: `bank charge takes effect.*got 200, want 100`, test: requests(retrying(false))},
 		{name: "repeatsRefusal", only: late, test: requests(publishing(func(err error) bool { return errors.As(err, new(*jetstream.APIError)) }))},
 		{name: "repeatsTimeout", only: late, fails: "the topic sold gets a second copy", test: requests(publishing(func(err error) bool { return errors.Is(err, context.DeadlineExceeded) }))},
 	}
@@ -116,11 +116,17 @@ const tillsVariable = "DELIVERY_TILLS"
 func TestOperations(t *testing.T) {
 	t.Parallel()
 	_, postgres := server(t)
+	runCases(t, operationCases(), isLong, postgres, rabbit(t), buildTills(t))
+}
+
+// buildTills returns the variable that names the program.
+func buildTills(t *testing.T) string {
+	t.Helper()
 	path := filepath.Join(t.TempDir(), "tills")
 	if out, err := exec.Command("go", "build", "-o", path, "./tills").CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
-	runCases(t, operationCases(), isLong, postgres, rabbit(t), tillsVariable+"="+path)
+	return tillsVariable + "=" + path
 }
 
 func operationCases() (cases []testCase) {
@@ -136,13 +142,13 @@ func operationCases() (cases []testCase) {
 		{"amqp idles", cut, "does not consume from a queue"},
 		{"amqp dials-once", cut, "does not consume from a queue"}, {"amqp dials-again", cut},
 		{"announcer stays-away", "request_2/^cut", `does not try to connect to RabbitMQ again.*Accept\("cut connection: stall"`}, {"announcer right", "request_2/^cut"},
-		{"announcer with-loop", firstRequest + "^crash_at_publish", "crashes before publish sold, " + unsent},
+		{"announcer with-loop", firstRequest + "^crash_at_publish", "crashes before publish sold, the request is not atomic: " + unsent},
 		{"kafka consumes-once", "message_2/^rebalance", "group rebalances before message 2, the program does not join its group again"},
 		{"kafka retries-unreadable", backlog + "^unreadable", "a malformed message waits before message 1, the program does not commit"},
 		{"relay needs-listener", firstRequest + "^outage_at_DELETE", "does not repeat its poll"},
 		{"nats right"}, {"amqp right"}, {"kafka right"}, {"relay right"},
 		{"nats retries-unreadable", backlog + "^unreadable"},
-		{"nats clears-at-start", "message_2/^restart", lost + `.*B runs as it starts: TRUNCATE sales.*Accept\("restart: missing sales"`},
+		{"nats clears-at-start", "message_2/^crash_at_INSERT", lost + `.*B runs as it starts: TRUNCATE sales.*Accept\("crash: missing sales"`},
 		{"nats drops-cancelled", backlog + "^shutdown", `is told to stop during SELECT sales, sales lacks.*Accept\("shutdown: missing sales"`},
 		{"nats drains", backlog},
 		{"nats drains-new", backlog + "^shutdown", lost + ".*gets SIGTERM while it is idle"},
@@ -166,8 +172,20 @@ func operationCases() (cases []testCase) {
 
 // tills returns the test for a description of the form "ROLE VARIANT".
 func tills(description string) func(*testing.T) {
+	s := tillsService(description)
+	if role, _, _ := strings.Cut(description, " "); role == "relay" || isTillsServer(role) {
+		return func(t *testing.T) { s.Requests(t, "s1", "s2") }
+	}
+	return func(t *testing.T) { s.Messages(t, "s1", "s2") }
+}
+
+func isTillsServer(role string) bool {
+	return role == "server" || role == "forwarder" || role == "announcer" || role == "batcher"
+}
+
+// tillsService returns the service for such a description. Its messages are the IDs of sales.
+func tillsService(description string) deliverytest.Service[string] {
 	role, variant, _ := strings.Cut(description, " ")
-	isServer := role == "server" || role == "forwarder" || role == "announcer"
 	s := deliverytest.Service[string]{
 		Setup: func(db *sql.DB, _ string) error {
 			_, err := db.Exec(`CREATE TABLE sales (id text PRIMARY KEY); CREATE TABLE outbox (id text); CREATE TABLE cursors (id int PRIMARY KEY, last text)`)
@@ -179,7 +197,7 @@ func tills(description string) func(*testing.T) {
 			if role != "forwarder" {
 				program.Args[3] = p.URL()
 			}
-			if isServer {
+			if isTillsServer(role) {
 				program.Port = p.FreePort()
 				program.Env = []string{"LISTEN=" + p.Addr(program.Port)}
 				handle = func(ctx context.Context, id string) error {
@@ -192,10 +210,7 @@ func tills(description string) func(*testing.T) {
 	if role == "forwarder" {
 		s.Setup = nil
 	}
-	if role == "relay" || isServer {
-		return func(t *testing.T) { s.Requests(t, "s1", "s2") }
-	}
-	return func(t *testing.T) { s.Messages(t, "s1", "s2") }
+	return s
 }
 
 // tillsBroker returns the address for a role, and the handler that gives it the sale with an ID.
@@ -219,7 +234,7 @@ func tillsBroker(p *deliverytest.Process, role string) (string, deliverytest.Han
 		}
 	case "announcer":
 		return rabbitmqtest.URL(p), nil
-	case "server", "forwarder":
+	case "server", "forwarder", "batcher":
 		return kafkatest.Addr(p, "sold"), nil
 	}
 	db, _ := sql.Open("postgres", p.URL()) // its first statement has any error

@@ -18,7 +18,7 @@ func orderCases() []testCase {
 	unguarded := func(ctx context.Context, a *app, e event) error {
 		return run(ctx, a.db, `UPDATE accounts SET status = $2 WHERE id = $1`, e.Account, e.Status)
 	}
-	const stale, measured = `accounts.status is "open", but should be "frozen"`, "ALTER TABLE accounts ADD at timestamptz DEFAULT '2000-01-01'"
+	const stale, measured = `accounts.status[^:]*: got "open", want "frozen"`, "ALTER TABLE accounts ADD at timestamptz DEFAULT '2000-01-01'"
 	start := time.Now()
 	return []testCase{
 		{name: "versionGuard", test: anyOrder("", setStatus)},

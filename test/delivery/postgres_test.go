@@ -15,7 +15,7 @@ import (
 
 // This file tests what the library assumes about PostgreSQL.
 
-const creditedTwice = "accounts.cents is 200"
+const creditedTwice = "accounts.cents[^:]*: got 200"
 
 func TestPostgres(t *testing.T) {
 	_, variable := server(t)

@@ -21,7 +21,7 @@ const (
 	duplicate    = firstMessage + "^duplicate$"
 
 	bookingLost  = `bookings lacks \{"id": "b1"\}`
-	bookedTwice  = `if message 1 comes twice, lockers.free is 8, but should be 9`
+	bookedTwice  = `if message 1 comes twice, lockers.free[^:]*: got 8, want 9`
 	receiptLost  = `the topic \S+ never gets \{.*"body": "b1"`
 	receiptTwice = `if the relays of two replicas run at once, the topic \S+ gets a second copy`
 )
@@ -42,7 +42,7 @@ func kafkaCases() (cases []testCase) {
 		program("sarama consumer twice-batched", duplicate, bookedTwice),
 		program("sarama consumer twice-delayed", duplicate, ""), // the blind spot
 		program("kafka-go consumer exits", "", ""),
-		program("kafka-go consumer checks-first", firstMessage+"^duplicate_race", "if two replicas get message 1 at once, lockers.free is 8"),
+		program("kafka-go consumer checks-first", firstMessage+"^duplicate_race", "if two replicas get message 1 at once, lockers.free[^:]*: got 8"),
 		program("kafka-go consumer pool", firstMessage+"^overtaking", bookingLost),
 		program("kafka-go consumer reads-on", failedWork, "does not commit its offset in the topic bookings within 20s, nor try it again"),
 		program("kafka-go consumer no-group", duplicate, "cannot tell.*acknowledges before its work"),
@@ -86,13 +86,13 @@ func rabbitCases() []testCase {
 		program("amqp consumer early", crashInWork, bookingLost),
 		program("amqp consumer skips", failedWork, bookingLost),
 		program("amqp consumer rejects", failedWork, bookingLost+".*rejects the message"),
-		program("amqp consumer afterthought-1s", firstMessage+"^crash_at_UPDATE_lockers_", "lockers.free is 9, but should be 8"),
+		program("amqp consumer afterthought-1s", firstMessage+"^crash_at_UPDATE_lockers_", "lockers.free[^:]*: got 9, want 8"),
 		program("amqp consumer afterthought-1m", duplicate, ""), // the blind spot
 		program("amqp consumer never-acks", "", "without any fault, the program does not acknowledge its message"),
 		program("amqp consumer does-nothing", "", "has not connected to Process.URL"),
 		program("amqp consumer twice", duplicate, bookedTwice),
 		program("amqp consumer auto-ack-twice", duplicate, bookedTwice),
-		program("amqp consumer checks-first", firstMessage+"^duplicate_race", "if two replicas get message 1 at once, lockers.free is 8"),
+		program("amqp consumer checks-first", firstMessage+"^duplicate_race", "if two replicas get message 1 at once, lockers.free[^:]*: got 8"),
 		program("amqp relay none TICK=20ms", "", ""),
 		program("amqp relay none TICK=1s", "", ""),
 		program("amqp relay never-reconnects", "request_2/^cut", "does not try to connect to RabbitMQ again"),
@@ -129,7 +129,7 @@ func natsCases() []testCase {
 		program("nats relay none TICK=1s", "", ""),
 		program("nats forwarder", "", ""),
 		program("nats forwarder waits TICK=50ms", "messages_1_and_2", ""),
-		program("nats forwarder counts-own", firstMessage+"^crash_at_acknowledgement_", "lockers.free is 209, but should be 109"),
+		program("nats forwarder counts-own", firstMessage+"^crash_at_acknowledgement_", "lockers.free[^:]*: got 209, want 109"),
 		{name: "nats relay to a foreign stream", test: func(t *testing.T) { foreign.test(t, foreign.service()) }},
 		program("nats relay no-stream", "", "without any fault.*which no stream stores"),
 		program("nats relay careless", firstRequest+"^no_confirmation", receiptLost),

@@ -34,7 +34,7 @@ func quotingCases() []testCase {
 		{name: "quotedClaim", only: "message_1/crash", test: messages(newService("", inTransaction))},
 		{
 			name: "quotedClaimOutside", only: "message_1/crash", test: messages(newService("", withoutTransaction)),
-			fails: `crashes before WITH inbox, accounts.cents is 200, but should be 100.*` +
+			fails: `crashes before WITH inbox, accounts.cents[^:]*: got 200, want 100.*` +
 				regexp.QuoteMeta(`$$from here; it's$$, E'it\'s', 'a--b') INSERT`),
 		},
 	}

@@ -33,12 +33,12 @@ func TestRedis(t *testing.T) {
 const (
 	redisVariable = "DELIVERYTEST_REDIS_SERVER"
 
-	creditLost = `accounts.cents is 0, but should be 100`
-	addedTwice = `redis:cents:ann.value is 200, but should be 100`
+	creditLost = `accounts.cents[^:]*: got 0, want 100`
+	addedTwice = `redis:cents:ann.value[^:]*: got 200, want 100`
 )
 
 func redisCases() []testCase {
-	cases := slices.Concat(markCases(), lockCases(), cacheCases(), atomicCases(), redisClientCases(), tallyCases(), redisMisuseCases())
+	cases := slices.Concat(markCases(), lockCases(), cacheCases(), atomicCases(), hiddenRedisCases(), redisClientCases(), tallyCases(), redisMisuseCases())
 	for i := range cases {
 		cases[i].name = "redis " + cases[i].name
 	}
@@ -172,7 +172,7 @@ func lockCases() []testCase {
 	return []testCase{
 		{name: "lock with an owner", only: unlessLong(lockTrials), test: messages(locked(owned, errBusy), first, second)},
 		{name: "lock without an owner", only: lockTrials, test: messages(locked(ownerless, errBusy), first, second),
-			fails: "a third deletes their lock, which has no owner, accounts.cents is 100, but should be 130"},
+			fails: "a third deletes their lock, which has no owner, accounts.cents[^:]*: got 100, want 130"},
 		{name: "spinning lock", only: unlessLong(lockTrials), test: messages(locked(spinning, errBusy), first, second)},
 		{name: "lock taken for a duplicate", only: crashInWork, fails: creditLost, test: messages(locked(owned, nil))},
 	}
@@ -204,14 +204,14 @@ func cacheCases() []testCase {
 		return s
 	}
 	return []testCase{
-		{name: "stale cache", only: "message_1_after_2", fails: `redis:cache:ann.value is "open", but should be "frozen"`,
+		{name: "stale cache", only: "message_1_after_2", fails: `redis:cache:ann.value[^:]*: got "open", want "frozen"`,
 			test: caching(func(ctx context.Context, r *redis.Client, key string, e event) error {
 				return r.Set(ctx, key, e.Status, 10*time.Minute).Err()
 			})},
 		{name: "cache with a version", test: caching(func(ctx context.Context, r *redis.Client, key string, e event) error {
 			return setIfNewer.Run(ctx, r, []string{key}, e.Status, e.Version).Err()
 		})},
-		{name: "counter", only: duplicate, fails: `redis:stats:deliveries:\*.value is 2, but should be 1`, test: messages(counting())},
+		{name: "counter", only: duplicate, fails: `redis:stats:deliveries:\*.value[^:]*: got 2, want 1`, test: messages(counting())},
 		{name: "ignored counter", test: messages(counting("redis:stats:*"))},
 		{name: "short expiry", test: messages(onRedis(func(ctx context.Context, _ *app, r *redis.Client, e event) error {
 			return r.Set(ctx, "online:"+e.Account, e.Status, time.Millisecond).Err()
@@ -262,7 +262,7 @@ func atomicCases() []testCase {
 			id := rand.Text()
 			return r.Eval(ctx, store, []string{"seen:" + e.ID, "payment:" + id}, id, time.Now().UnixMilli(), e.ID).Err()
 		}), first, second)},
-		{name: "seed", only: firstMessage + "^crash_at_ack", fails: "redis:cents:ann.value is 207, but should be 107", test: messages(seeded)},
+		{name: "seed", only: firstMessage + "^crash_at_ack", fails: "redis:cents:ann.value[^:]*: got 207, want 107", test: messages(seeded)},
 	}
 }
 

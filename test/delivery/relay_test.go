@@ -18,11 +18,13 @@ const outbox = `
 func relayCases() []testCase {
 	const unsent, lock = `the topic orders.placed never gets \{"code": "<new orders.code>", "order": <?"?<new orders.id>`, "FOR UPDATE SKIP LOCKED"
 	right := relay{lock: lock}
+	backsOff := withRelay(storeEvent(false), relay{lock: lock, backoff: "10 minutes"}.round)
+	backsOff.Ignore = []string{"outbox.due", "outbox.tries"}
 	return []testCase{
 		{name: "outbox", test: requests(withRelay(storeEvent(false), right.round))},
 		{name: "outboxOfConsumer", test: messages(withRelay(storeEvent(false), right.round))},
 		{name: "outboxOutsideTx", only: "request_1/crash", fails: "orders lacks.*is not atomic|gets the extra message", test: requests(withRelay(storeEvent(true), right.round))},
-		{name: "afterCommit", only: "request_1/crash", fails: "crashes before publish orders.placed, " + unsent, test: requests(newService(outbox, func(ctx context.Context, a *app, e event) error {
+		{name: "afterCommit", only: "request_1/crash", fails: "crashes before publish orders.placed, the request is not atomic: " + unsent, test: requests(newService(outbox, func(ctx context.Context, a *app, e event) error {
 			var body string
 			if err := a.inTx(ctx, func(tx *sql.Tx) (err error) { body, err = place(tx, e); return err }); err != nil {
 				return err
@@ -40,7 +42,7 @@ func relayCases() []testCase {
 		}))},
 
 		{name: "relayWithoutLock", only: "request_1/two_relays", fails: `two replicas run at once, the topic orders.placed gets a second copy.*Accept\("two relays: copies of orders.placed"`, test: requests(withRelay(storeEvent(false), relay{}.round))},
-		{name: "relayBacksOff", test: requests(withRelay(storeEvent(false), relay{lock: lock, backoff: "10 minutes"}.round))},
+		{name: "relayBacksOff", test: requests(backsOff)},
 		{name: "relayGivesUp", only: "request_1/outage_at_relay_publish", fails: unsent, test: requests(withRelay(storeEvent(false), relay{lock: lock, backoff: "10 minutes", filter: "AND tries < 10"}.round))},
 		{name: "relayWithLease", test: requests(withRelay(storeEvent(false), leasing("due = now() + interval '5 minutes'")))},
 		{name: "relayMarksFirst", only: "request_1/crash_at_relay_publish", fails: unsent, test: requests(withRelay(storeEvent(false), leasing("sent_at = now()")))},

@@ -112,7 +112,7 @@ func checkRecordedFile(t *testing.T, version, variable string) {
 		{"new table and column", "grownSchema", text, ""},
 		{"other topic", "otherTopic", text, "order.placed gets the extra message.*orders.placed never gets"},
 		{"further write", "furtherWrite", text, "inbox has the extra row"},
-		{"other value", "otherValue", text, "accounts.cents is 8, but should be 7.*DELIVERYTEST_RECORD=1 go test -run"},
+		{"other value", "otherValue", text, "accounts.cents[^:]*: got 8, want 7.*DELIVERYTEST_RECORD=1 go test -run"},
 		{"missing", "original", "", `not recorded yet.*"cents": 7.*DELIVERYTEST_RECORD=1`},
 		{"later version", "original", strings.Replace(text, `"version": `+version+",", `"version": 3,`, 1), "Messages.json:1: the file has version 3"},
 		{"conflict", "original", strings.Replace(text, "\t\"written", "<<<<<<<\n\t\"written", 1), "Messages.json:[34]: invalid character"},
@@ -145,7 +145,7 @@ func TestRecordAgain(t *testing.T) {
 	if _, file := again("original", "true", ""); file != original || !strings.Contains(file, `"version": 2`) {
 		t.Errorf("the same result changes\n%s\ninto\n%s", original, file)
 	}
-	if _, file := again("otherValue", "true", "not overwritten while CI is set: accounts.cents is 8"); file != original {
+	if _, file := again("otherValue", "true", "not overwritten while CI is set: accounts.cents[^:]*: got 8"); file != original {
 		t.Errorf("CI overwrites the file with\n%s", file)
 	}
 	if output, file := again("furtherWrite", "", ""); file == original || !strings.Contains(output, "inbox has the extra row") || !strings.Contains(output, "A key or an ID has changed") {

@@ -17,7 +17,7 @@ import (
 func TestFailure(t *testing.T) {
 	_, variable := server(t)
 	c := child{name: "unguarded", dir: t.TempDir(), env: []string{variable, record}}
-	output := c.expect(t, `\n\s+order_test.go:\d+: if the messages come in the order 2, 1, `)
+	output := c.expect(t, `\n\s+order_test.go:\d+: Failure 1 of \d: if the messages come in the order 2, 1, `)
 	if strings.Count(output, "What happened") != 1 {
 		t.Errorf("the same harm has several stories:\n%s", output)
 	}

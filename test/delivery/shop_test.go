@@ -13,9 +13,9 @@ func TestShop(t *testing.T) {
 	cmd.Env = append(cmd.Environ(), variable)
 	output, _ := cmd.CombinedOutput()
 	for name, harm := range map[string]string{
-		"TestLost":       "if the process crashes before publish order.placed, the topic order.placed never gets",
-		"TestTwice":      "if message 1 comes twice, products.stock is 6, but should be 8",
-		"TestOutOfOrder": `orders.shipping is "packed", but should be "sent"`,
+		"TestLost":       "if the process crashes before publish order.placed, the request is not atomic: the topic order.placed never gets",
+		"TestTwice":      "if message 1 comes twice, products.stock where id = \"tea\": got 6, want 8",
+		"TestOutOfOrder": `orders.shipping where id = "o1": got "packed", want "sent"`,
 	} {
 		for _, want := range []string{"--- PASS: " + name + "/right ", "--- FAIL: " + name + "/wrong ", "--- PASS: " + name + "/wrong/recorded ", harm} {
 			if !strings.Contains(string(output), want) {

@@ -60,8 +60,9 @@ func storedCases() []testCase {
 	return []testCase{
 		{name: "namesOfDuplicates", test: messages(accepting(adds,
 			"duplicate: accounts.cents", "duplicate: extra credits", "late duplicate: accounts.cents", "late duplicate: extra credits",
-			"duplicate race at INSERT credits", "duplicate race at COMMIT", "crash at acknowledgement"), first, second)},
-		{name: "namesOfSteps", test: messages(accepting(claimsFirst, "crash at INSERT credits", "failure at INSERT credits"))},
+			"duplicate race at INSERT credits", "duplicate race at COMMIT", "crash at acknowledgement",
+			"late answer: accounts.cents too high + extra credits"), first, second)},
+		{name: "namesOfSteps", test: messages(accepting(claimsFirst, "crash at INSERT credits", "failure at INSERT credits", "late answer: missing credits"))},
 		{name: "namesOfLosses", test: messages(accepting(claimsFirst, "crash: missing credits", "fault: missing credits"))},
 		{name: "namesOfLate", test: func(t *testing.T) { accepting(overwrites, "late: accounts.status").Late(t, first, second) }},
 		{name: "namesOfOrders", test: func(t *testing.T) { accepting(overwrites, "order: accounts.status").AnyOrder(t, first, second) }},

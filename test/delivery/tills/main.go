@@ -3,7 +3,7 @@
 //
 // Usage:
 //
-//	tills nats|amqp|kafka|relay|server|forwarder|announcer VARIANT ADDRESS DATABASE
+//	tills nats|amqp|kafka|relay|server|forwarder|announcer|batcher VARIANT ADDRESS DATABASE
 package main
 
 import (
@@ -13,6 +13,7 @@ import (
 	"log"
 	"os"
 	"os/signal"
+	"strings"
 	"syscall"
 
 	_ "github.com/lib/pq"
@@ -27,10 +28,13 @@ var (
 
 func main() {
 	log.SetFlags(0)
-	if variant == "clears-at-start" {
+	switch variant {
+	case "clears-at-start":
 		must(db.Exec(`TRUNCATE sales`))
+	case "exits":
+		log.Fatal("the settings are not loaded yet")
 	}
-	map[string]func(){"nats": consumeNATS, "amqp": consumeAMQP, "kafka": consumeKafka, "relay": relay, "server": serve, "forwarder": forward, "announcer": announce}[role]()
+	map[string]func(){"nats": consumeNATS, "amqp": consumeAMQP, "kafka": consumeKafka, "relay": relay, "server": serve, "forwarder": forward, "announcer": announce, "batcher": batch}[role]()
 }
 
 type sale struct{ ID string }
@@ -40,7 +44,7 @@ func store(body []byte) error {
 	s := new(sale)
 	if err := json.Unmarshal(body, s); err != nil && variant == "retries-unreadable" {
 		return err
-	} else if err != nil {
+	} else if err != nil && variant != "stores-unreadable" {
 		return nil
 	}
 	var isKnown bool
@@ -48,6 +52,9 @@ func store(body []byte) error {
 		return err
 	}
 	_, err := db.ExecContext(running, `INSERT INTO sales VALUES ($1) ON CONFLICT DO NOTHING`, s.ID)
+	if variant == "drops-refunds" && strings.HasPrefix(s.ID, "refund") {
+		return nil
+	}
 	return err
 }
 

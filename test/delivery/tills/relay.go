@@ -26,6 +26,9 @@ func relay() {
 	}
 }
 
+// failedAttempts counts the publishes that have failed since the last one that has succeeded.
+var failedAttempts int
+
 func round(client *kgo.Client) error {
 	tx, err := db.Begin()
 	if err != nil {
@@ -42,6 +45,12 @@ func round(client *kgo.Client) error {
 	}
 	for _, id := range all {
 		err := client.ProduceSync(context.Background(), kgo.KeyStringRecord("till", `{"event_id": "`+id+`"}`)).FirstErr()
+		if err != nil {
+			failedAttempts++
+		}
+		if err == nil || failedAttempts == 10 && variant == "ten-attempts" {
+			err, failedAttempts = nil, 0
+		}
 		if err != nil && variant != "passes-failed" {
 			break
 		} else if err == nil {
@@ -102,6 +111,38 @@ func forward() {
 			record.Value = []byte("sold")
 		}
 		if client.ProduceSync(r.Context(), record).FirstErr() != nil {
+			w.WriteHeader(http.StatusInternalServerError)
+		}
+	})))
+}
+
+// batch stores a sale in a slow transaction, and gives its event to a producer that sends a little later.
+func batch() {
+	client := must(kgo.NewClient(kgo.SeedBrokers(address), kgo.DefaultProduceTopic("sold"), kgo.ProducerLinger(300*time.Millisecond)))
+	sell := func(body []byte) error {
+		produce := func() { client.Produce(context.Background(), kgo.SliceRecord(body), nil) }
+		tx, err := db.Begin()
+		if err != nil {
+			return err
+		}
+		defer tx.Rollback()
+		if _, err := tx.Exec(`INSERT INTO sales VALUES ($1::json->>'ID')`, string(body)); err != nil {
+			return err
+		}
+		if variant == "before-commit" {
+			produce()
+		}
+		if _, err := tx.Exec(`SELECT pg_sleep(0.8)`); err != nil {
+			return err
+		}
+		err = tx.Commit()
+		if err == nil && variant != "before-commit" {
+			produce()
+		}
+		return err
+	}
+	log.Fatal(http.ListenAndServe(os.Getenv("LISTEN"), http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if sell(must(io.ReadAll(r.Body))) != nil {
 			w.WriteHeader(http.StatusInternalServerError)
 		}
 	})))
