@@ -187,7 +187,10 @@ func executeExamples(t *testing.T, dir string) {
 				s.Commands = append(s.Commands, [2]string{right, idle})
 			case st.takes == kafka, name == "ackjetstream": // these publish a dead letter
 				s.Messages = slices.Insert(s.Messages, 1, poisonText)
-				s.Accepted = map[string]string{"copies of " + deadLetterTopic: "each delivery of an invalid message is kept"}
+				s.Accepted = map[string]string{
+					"copies of " + deadLetterTopic:                         "each delivery of an invalid message is kept",
+					"unreadable message: extra publish:" + deadLetterTopic: "a malformed message is kept",
+				}
 			case st.takes != requests: // the library needs an acknowledgement for each message
 				l.world(t, "right_"+name, &st, dir).stands(t, &st, program, poisoned)
 			}

@@ -101,7 +101,7 @@ const (
 
 // The harms that several stories have.
 var (
-	eventLost      = harm{"request_1/^crash_at_publish", `crashes before publish orders.paid, the request is not atomic: the topic orders.paid never gets`}
+	eventLost      = harm{"request_1/^crash_at_publish", `crashes before publish orders.paid, (the request is not atomic: )?the topic orders.paid never gets`}
 	eventUntrue    = harm{"request_1/^failure_at_COMMIT_after_UPDATE_orders", untrue}
 	jobLost        = harm{"request_1/^crash_at_WITH_river_job", `crashes before WITH river_job, the request is not atomic: river_job lacks \{[^\n]*"args.order": "e0"`}
 	lostCredit     = harm{"message_1/^crash_at_UPDATE_accounts", `crashes before UPDATE accounts, accounts.cents where [^:]*: got 0, want 1`}

@@ -106,11 +106,13 @@ func (r *run) admitWork(p *Process, w *work, o op.Operation) decision {
 // met the given effect of a fault. Only a new request or an injected error restarts the run's
 // timeout, so that an endless retry loop times out. The caller holds run.mu.
 func (r *run) recordProgress(p *Process, w *work, o op.Operation, effect fault.Effect, now time.Time) {
+	// The first request of a restarted process is progress too, although it repeats an earlier one.
+	isFirst := o.Kind != op.Ack && !p.hasOperated
 	if o.Kind != op.Ack {
 		p.hasOperated = true
 		p.Acts(now)
 	}
-	if isNew := w.Counts[o.Name] == 1; isNew || effect.GivesError() {
+	if isNew := w.Counts[o.Name] == 1; isNew || isFirst || effect.GivesError() {
 		r.watch.Progress = now
 	}
 	if o.IsOutgoing() || effect.GivesError() || effect.Then == fault.Kill {

@@ -305,7 +305,19 @@ func TestChance(t *testing.T) {
 			return err
 		}
 	}
-	var tosses atomic.Int32
+	var tosses, slowStarts atomic.Int32
+	// slowToRestart takes longer than the timeout to start after a crash, as on an overloaded machine.
+	slowToRestart := service{broker: new(brokerConfig), main: func(a *app) {
+		if slowStarts.Add(1) == 5 {
+			a.sleep(30 * time.Second)
+		}
+		a.consume(settleAfter(time.Second, func(a *app, e event) error {
+			return deduplicate(a, e, func(tx db) error {
+				a.sleep(time.Second)
+				return addCents(tx, e)
+			})
+		}))
+	}}
 	const phantom = "failure: publish:credited without accounts"
 	runCases(t, []testCase{
 		{
@@ -323,6 +335,7 @@ func TestChance(t *testing.T) {
 			name: "a rare reordering", service: service{handle: storeEvent, relay: rarelySkips}, method: plan.Requests, messages: 2, only: `backlog/failure at relay publish credited$`,
 			fails: []string{"sometimes order of publish:credited"}, says: "in 1 of 5 tries",
 		},
+		{name: "a slow restart", service: slowToRestart, only: "crash at COMMIT"},
 		{name: "a rare exit", service: exiting(4, credit), only: "crash at COMMIT", fails: []string{"sometimes rare exit"}, says: "No fault had been injected"},
 		{
 			name: "a rare exit hides no bug", only: "duplicate$", accept: []string{"sometimes rare exit"},

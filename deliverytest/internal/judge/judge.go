@@ -216,13 +216,16 @@ func (j *Judge) repeat(groups []*group) {
 	}
 }
 
-// frequency returns in how many runs the scenario of f has had all wrong results of f, and how many
-// runs there were. A run that ended before its fault for an unrelated reason does not count.
+// frequency returns in how many runs the scenario of f has had just the wrong results of f, and
+// how many runs there were. A run that ended before its fault for an unrelated reason does not count.
 func (j *Judge) frequency(f *failure) (shown, runs int) {
 	for _, o := range f.tries {
-		names := namesOf(j.wrongResultsOf(f.Scenario, o))
+		results, _ := j.unaccepted(f.Scenario, o)
+		results = slices.DeleteFunc(results, func(w wrongResult) bool {
+			return (w.standsAlone() || f.results[0].standsAlone()) && w.name != f.results[0].name
+		})
 		switch {
-		case !slices.ContainsFunc(f.results, func(w wrongResult) bool { return !slices.Contains(names, w.name) }):
+		case slices.Equal(namesOf(results), namesOf(f.results)):
 			shown++
 			runs++
 		case o.Err == nil || o.problem() != RareExit && o.problem() != Misuse:

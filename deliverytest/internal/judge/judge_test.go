@@ -178,6 +178,17 @@ func TestGroups(t *testing.T) {
 	}
 }
 
+// A repeat with further wrong results is another failure, and so does not confirm the first.
+func TestRepeatWithMore(t *testing.T) {
+	first := crash("COMMIT", "missing a")
+	repeat := execution{first.Scenario, crash("COMMIT", "missing a", "missing b").Outcome}
+	j := accepting([]execution{repeat})
+	decide(j, []execution{first})
+	if got := strings.Join(j.Reports(), "\n"); !strings.Contains(got, `.Accept("sometimes crash: missing a"`) {
+		t.Errorf("got\n%s", got)
+	}
+}
+
 func TestAdvice(t *testing.T) {
 	change := func(source, field, got, want string) state.Difference {
 		return state.Difference{Source: source, Field: field, Got: got, Want: want, Name: source + "." + field}

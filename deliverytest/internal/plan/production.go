@@ -48,6 +48,8 @@ func (p planner) consumerBacklogs() (scenarios []*Scenario) {
 	add(fault.Failure, "messages 1 and 2 wait in the broker, and the first %s fails", 0, 1)
 	if !p.LacksSignals {
 		add(fault.Shutdown, "messages 1 and 2 wait in the broker, and the process is told to stop during %s", 0, 1)
+		// The goroutines of a program that stops often race with each other.
+		scenarios[len(scenarios)-1].ExtraRuns = 2
 	}
 	if second.Delivery.Malformed() != "" {
 		scenarios = append(scenarios, &Scenario{

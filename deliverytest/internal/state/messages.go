@@ -39,7 +39,7 @@ const (
 	// NoID means that nothing tells the duplicate from a new message with the same content.
 	NoID IDKind = iota
 	// UniqueValue means that the message has a generated value, or the unique key of a row that the
-	// run has inserted, such as the ID of a new order.
+	// run has inserted or has given another status, such as the ID of a new or a paid order.
 	UniqueValue
 	// MessageID means that the message has an ID in the place that its broker has for one, or in a
 	// field that the manual reserves for that, such as "event_id".
@@ -83,7 +83,7 @@ func (ph *Placeholders) idOf(rows []splitEntry, originals []int, i int) IDKind {
 			kind = UniqueValue
 		}
 	}
-	for _, values := range ph.insertedKeys(rows) {
+	for _, values := range ph.eventKeys(rows) {
 		var fields []string
 		for _, value := range values {
 			fields = append(fields, fieldWith[unquote(value)])
@@ -95,20 +95,26 @@ func (ph *Placeholders) idOf(rows []splitEntry, originals []int, i int) IDKind {
 	return kind
 }
 
-// insertedKeys returns the values of each unique key of each row that a run has inserted. rows is
-// the run's state, in which an updated row is a removed row and an added row with the same key.
-func (ph *Placeholders) insertedKeys(rows []splitEntry) (keys [][]string) {
+// eventKeys returns the values of each unique key that can identify an event: the key of a row that
+// the run has inserted, or whose status the run has changed. A status is any field but a number or a
+// time, since those change with each deposit. rows is the run's state, in which an updated row is a
+// removed row and an added row with the same key.
+func (ph *Placeholders) eventKeys(rows []splitEntry) (keys [][]string) {
 	for _, r := range rows {
 		for _, columns := range ph.UniqueKeys[r.Source] {
 			var values []string
 			for _, column := range columns {
 				values = append(values, r.Row[column])
 			}
-			existedBefore := slices.ContainsFunc(rows, func(old splitEntry) bool {
-				differs := func(column string) bool { return old.Row[column] != r.Row[column] }
-				return old.IsRemoved && old.Source == r.Source && !slices.ContainsFunc(columns, differs)
+			// A removed row is its own old version, and so is never used.
+			keepsStatus := slices.ContainsFunc(rows, func(old splitEntry) bool {
+				return old.IsRemoved && old.Source == r.Source && !slices.ContainsFunc(sortedKeys(r.Row), func(name string) bool {
+					_, isTime := timeOf(r.Row[name])
+					isAmount := isTime || numberPattern.MatchString(r.Row[name])
+					return old.Row[name] != r.Row[name] && (!isAmount || slices.Contains(columns, name))
+				})
 			})
-			if !existedBefore && !slices.ContainsFunc(values, isBlank) {
+			if !keepsStatus && !slices.ContainsFunc(values, isBlank) {
 				keys = append(keys, values)
 			}
 		}

@@ -105,18 +105,20 @@ func TestIDOfDuplicate(t *testing.T) {
 		{`{"to": "ann", "cents": 5}`, "", NoID},
 		{`{"user_id": "ann", "cents": 5}`, "", NoID},
 		{`{"event_id": "x"}`, "", MessageID},
-		{`{"id": "e0", "cents": 5}`, "", NoID},
+		{`{"id": "new", "cents": 5}`, "", NoID},
 		{`{"id": "x", "kind": "deposit"}`, `publish:e {"id": "x", "kind": "withdrawal"}`, NoID},
 		{`{"id": "x"}`, `publish:other {"id": "x", "cents": 5}`, MessageID},
 		{`{"note": ` + id(1) + "}", "", UniqueValue},
 		{`{"wallet": ` + id(1) + `, "cents": 5}`, `publish:e {"wallet": ` + id(1) + `, "cents": 7}`, NoID},
 		{`{"order": "e1"}`, `orders {"id": "e1"}`, UniqueValue},
 		{`{"user_id": "ann"}`, `orders {"id": "e1", "user_id": "ann"}`, NoID},
-		{`{"order_id": "e0"}`, "", NoID},
+		{`{"order_id": "e0"}`, "", UniqueValue},
+		{`{"wallet_id": "bob"}`, "", NoID},
 		{`{"wallet": "ann", "n": 2}`, `moves {"wallet": "ann", "version": 2}`, UniqueValue},
 		{`{"wallet": "ann"}`, `moves {"wallet": "ann", "version": 2}`, NoID},
 	} {
-		want := of("publish:e "+test.event, "-orders "+seeded, `orders {"id": "e0", "state": "paid", "cents": 5}`)
+		want := of("publish:e "+test.event, "-orders "+seeded, `orders {"id": "e0", "state": "paid", "cents": 5}`,
+			`-orders {"id": "bob", "cents": 0}`, `orders {"id": "bob", "cents": 5}`)
 		if test.beside != "" {
 			want = append(want, of(test.beside)...)
 		}
