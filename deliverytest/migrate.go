@@ -1,9 +1,7 @@
 package deliverytest
 
 import (
-	"context"
 	"database/sql"
-	"database/sql/driver"
 	"fmt"
 	"path/filepath"
 	"strings"
@@ -13,17 +11,20 @@ import (
 )
 
 // Migrate returns a Setup function that applies the migrations in a folder, and then runs the given
-// statements, for example to insert rows. path is relative to the test's package, and may also name
-// a single file.
+// statements, for example to insert rows. path is relative to the test's package. It may also name
+// a single file, such as the output of pg_dump or mysqldump, or some files, as "db/0*.sql" does.
 //
 //	Setup: deliverytest.Migrate("../migrations", `INSERT INTO wallets VALUES ('ann', 0)`),
 //
-// Migrate applies the files named *.sql in the order of their version numbers. It leaves out the
-// down migrations of golang-migrate, goose, dbmate, sql-migrate, tern and Flyway. In a folder for
-// golang-migrate or goose, it also skips the files whose names that tool would skip.
+// Migrate tells from the files whether the folder is for golang-migrate, goose, dbmate, sql-migrate,
+// tern, bun, Flyway, Atlas or Prisma. It then applies the files that this tool would apply, in the
+// tool's order. In any other folder, it applies the files named *.sql in the order of their numbers,
+// apart from those that migrate down. It fails, and names the file, if it cannot tell whether a file
+// applies, or if a migration is written in Go or has variables.
 //
-// Migrate does not write a table of applied versions. So if a program applies its own migrations
-// when it starts, let the program create the schema.
+// For a folder of the first five tools, Migrate also writes the tool's table of applied versions,
+// under its default name. So a program that runs the tool as it starts finds nothing to do. If a
+// program migrates in another way, leave out Setup, and let the program create the schema.
 func Migrate(path string, statements ...string) func(db *sql.DB, url string) error {
 	return func(db *sql.DB, url string) error {
 		absolute := filepath.Join(packageDir, path)
@@ -34,32 +35,10 @@ func Migrate(path string, statements ...string) func(db *sql.DB, url string) err
 		if strings.Contains(url, "@tcp(") { // the form of a DSN from mysqltest
 			dialect = migration.MySQL
 		}
-		files, err := migration.Read(command.AsInput(absolute), dialect)
+		plan, err := migration.Read(command.AsInput(absolute), dialect)
 		if err != nil {
 			return fmt.Errorf("reading the migrations in %s: %w", path, err)
 		}
-		for _, f := range append(files, migration.File{Name: "a statement after the migrations", Statements: statements}) {
-			if err := apply(db, f); err != nil {
-				return fmt.Errorf("%s: %w", f.Name, err)
-			}
-		}
-		return nil
+		return plan.Apply(db, statements)
 	}
-}
-
-// apply runs the statements of one migration file on one connection, and then discards the
-// connection, because a file such as a database dump may change the session's settings.
-func apply(db *sql.DB, f migration.File) error {
-	ctx := context.Background()
-	conn, err := db.Conn(ctx)
-	if err != nil {
-		return err
-	}
-	defer conn.Raw(func(any) error { return driver.ErrBadConn }) // makes the pool close the connection
-	for _, statement := range f.Statements {
-		if _, err := conn.ExecContext(ctx, statement); err != nil {
-			return err
-		}
-	}
-	return nil
 }

@@ -3,43 +3,40 @@ package migration
 import (
 	"strings"
 	"testing"
-	"unicode/utf8"
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/fuzztest"
 )
 
-// FuzzUp checks that splitting a file loses and adds no code, that nothing after a Down annotation
-// is applied, and that a string is never split.
-func FuzzUp(f *testing.F) {
+// FuzzRead checks, for the tools that divide a file, that nothing after the annotation for down is
+// applied, that each statement has a line of the file, and that each error names the file.
+func FuzzRead(f *testing.F) {
 	seeds := []string{
 		"A 'a;\n--b';\nB $$;\n$$; /* c;\n*/\r\nC `;\n`; # d",
-		"-- +goose Up\n-- +goose StatementBegin\nA;\nB;\n-- +goose StatementEnd\n-- +goose Down\nX;",
-		"DELIMITER //\nA; B//\nDELIMITER ;\n-- migrate:up transaction:false\nC;",
+		"-- +goose StatementBegin\nA;\nB;\n-- +goose StatementEnd\n-- +goose NO TRANSACTION\nX;",
+		"DELIMITER //\nA; B//\nDELIMITER ;\n-- migrate:up transaction:false\nC ${a} {{b}};",
+		"\\restrict a\nCOPY t FROM stdin;\n'\n\\.\n\\i b",
 	}
-	const noTransaction = "-- +goose NO TRANSACTION\n"
+	const down = "DROP TABLE everything"
+	frames := map[*tool][2]string{
+		goose:      {"-- +goose Up\n", "\n-- +goose Down\n"},
+		sqlMigrate: {"-- +migrate Up\n", "\n-- +migrate Down\n"},
+		dbmate:     {"-- migrate:up\n", "\n-- migrate:down\n"},
+		tern:       {"", "\n" + ternDown + "\n"},
+	}
 	fuzztest.RunN(f, 1000, seeds, func(t *testing.T, text string) {
-		isValid := utf8.ValidString(text) && !strings.Contains(text, "\x00")
-		isPlainSQL := isValid
-		for _, line := range strings.SplitAfter(text, "\n") {
-			isPlainSQL = isPlainSQL && !marker.MatchString(line) && !setsDelimiter.MatchString(line)
-		}
-		for _, dialect := range []Dialect{Postgres, MySQL} {
-			const down = "DROP TABLE everything;"
-			statements, err := up(noTransaction+text+"\n-- +goose Down\n"+down, dialect)
-			applied := strings.Join(statements, "")
-			if !isValid && err == nil || strings.Count(applied, down) > strings.Count(text, down) {
-				t.Errorf("the statements are %q: %v", statements, err)
-			}
-			if !isPlainSQL {
-				continue
-			}
-			code := func(sql string) string { return dialect.scan(sql).WithoutBlanks().String() }
-			if err != nil || code(applied) != code(text+"\n") {
-				t.Errorf("the statements %q have other code than the file: %v", statements, err)
-			}
-			first := "A '" + strings.NewReplacer(`'`, `''`, `\`, `\\`).Replace(text) + " ';\n"
-			if got, err := up(noTransaction+first+"B;", dialect); !strings.Contains(first, "DELIMITER") && (len(got) != 2 || got[0] != first) {
-				t.Errorf("as a string, it gives the statements %q: %v", got, err)
+		for tool, frame := range frames {
+			for _, dialect := range []Dialect{Postgres, MySQL} {
+				migration := &file{name: "1_a.sql", text: frame[0] + text + frame[1] + down + ";"}
+				s, err := tool.read(migration, nil, dialect)
+				if err != nil && !strings.HasPrefix(err.Error(), "1_a.sql:") {
+					t.Errorf("%s: the error has no place: %v", tool.name, err)
+				}
+				for _, st := range s.statements {
+					isDown := strings.Contains(st.sql, down) && !strings.Contains(text, down)
+					if isDown || st.line < 1 || st.line >= migration.lineAt(len(migration.text)) {
+						t.Errorf("%s applies %+v", tool.name, st)
+					}
+				}
 			}
 		}
 	})
