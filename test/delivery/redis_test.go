@@ -34,7 +34,7 @@ const (
 	redisVariable = "DELIVERYTEST_REDIS_SERVER"
 
 	creditLost = `accounts.cents[^:]*: got 0, want 100`
-	addedTwice = `redis:cents:ann.value[^:]*: got 200, want 100`
+	addedTwice = `redis:cents:ann.value[^\n]*: got 200, want 100`
 )
 
 func redisCases() []testCase {
@@ -204,14 +204,14 @@ func cacheCases() []testCase {
 		return s
 	}
 	return []testCase{
-		{name: "stale cache", only: "message_1_after_2", fails: `redis:cache:ann.value[^:]*: got "open", want "frozen"`,
+		{name: "stale cache", only: "message_1_after_2", fails: `redis:cache:ann.value[^\n]*: got "open", want "frozen"`,
 			test: caching(func(ctx context.Context, r *redis.Client, key string, e event) error {
 				return r.Set(ctx, key, e.Status, 10*time.Minute).Err()
 			})},
 		{name: "cache with a version", test: caching(func(ctx context.Context, r *redis.Client, key string, e event) error {
 			return setIfNewer.Run(ctx, r, []string{key}, e.Status, e.Version).Err()
 		})},
-		{name: "counter", only: duplicate, fails: `redis:stats:deliveries:\*.value[^:]*: got 2, want 1`, test: messages(counting())},
+		{name: "counter", only: duplicate, fails: `redis:stats:deliveries:\*.value[^\n]*: got 2, want 1`, test: messages(counting())},
 		{name: "ignored counter", test: messages(counting("redis:stats:*"))},
 		{name: "short expiry", test: messages(onRedis(func(ctx context.Context, _ *app, r *redis.Client, e event) error {
 			return r.Set(ctx, "online:"+e.Account, e.Status, time.Millisecond).Err()
@@ -262,7 +262,7 @@ func atomicCases() []testCase {
 			id := rand.Text()
 			return r.Eval(ctx, store, []string{"seen:" + e.ID, "payment:" + id}, id, time.Now().UnixMilli(), e.ID).Err()
 		}), first, second)},
-		{name: "seed", only: firstMessage + "^crash_at_ack", fails: "redis:cents:ann.value[^:]*: got 207, want 107", test: messages(seeded)},
+		{name: "seed", only: firstMessage + "^crash_at_ack", fails: `redis:cents:ann.value[^\n]*: got 207, want 107`, test: messages(seeded)},
 	}
 }
 

@@ -18,8 +18,8 @@ func TestFailure(t *testing.T) {
 	_, variable := server(t)
 	c := child{name: "unguarded", dir: t.TempDir(), env: []string{variable, record}}
 	output := c.expect(t, `\n\s+order_test.go:\d+: Failure 1 of \d: if the messages come in the order 2, 1, `)
-	if strings.Count(output, "What happened") != 1 {
-		t.Errorf("the same harm has several stories:\n%s", output)
+	if !strings.Contains(output, "Failure 1 of 1") {
+		t.Errorf("the same wrong result has several reports:\n%s", output)
 	}
 	m := regexp.MustCompile(`go test -run '\^TestChild\$/(.*)'`).FindStringSubmatch(output)
 	if m == nil {
