@@ -56,7 +56,7 @@ func hiddenFunctionCases() (cases []testCase) {
 			})
 	})
 
-	add("deadline", firstMessage+"^crash_at_UPDATE_holds", `holds.until[^:]*: got "<now\+6h>", want "<now\+10h>"`, func(isFlawed bool) service {
+	add("deadline", firstMessage+"^crash_at_UPDATE_holds", suggests("crash: holds.until too early"), func(isFlawed bool) service {
 		return withWorker("CREATE TABLE holds (id text PRIMARY KEY, until timestamptz, released bool DEFAULT false)",
 			`UPDATE holds SET released = true WHERE until < now() AND NOT released`,
 			func(ctx context.Context, a *app, e event) error {
