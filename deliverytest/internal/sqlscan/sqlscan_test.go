@@ -116,9 +116,8 @@ func checkTokens(t *testing.T, sql string, tokens Tokens) {
 	}
 	all := tokens.String()
 	statements := join(tokens.Statements(), ";")
-	lines := join(tokens.Lines(), "")
-	if all != sql || statements != sql || lines != sql {
-		t.Errorf("the tokens add up to %q, the statements to %q, and the lines to %q", all, statements, lines)
+	if all != sql || statements != sql {
+		t.Errorf("the tokens add up to %q, and the statements to %q", all, statements)
 	}
 }
 

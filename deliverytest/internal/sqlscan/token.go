@@ -145,17 +145,3 @@ func (ts Tokens) IsOneStatement() bool {
 	end := slices.IndexFunc(ts, func(t Token) bool { return t.Is(";") })
 	return end < 0 || !slices.ContainsFunc(ts[end:], func(t Token) bool { return !t.IsBlank() && !t.Is(";") })
 }
-
-// Lines splits ts after each newline that is outside strings, quoted names and comments. The
-// results share their memory with ts.
-func (ts Tokens) Lines() []Tokens {
-	var lines []Tokens
-	start := 0
-	for i, t := range ts {
-		if t.Kind == Space && strings.HasSuffix(t.Text, "\n") {
-			lines = append(lines, ts[start:i+1:i+1])
-			start = i + 1
-		}
-	}
-	return append(lines, ts[start:])
-}
