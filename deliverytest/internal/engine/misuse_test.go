@@ -183,6 +183,10 @@ func TestMisuse(t *testing.T) {
 			name: "a program exits as it starts", service: service{main: func(a *app) { a.child.print("connecting to postgres://u:hunter22@db") }},
 			stops: "exits as it starts, with exit status 1.*  connecting to postgres://u:xxxxx@db",
 		},
+		{
+			name: "a program migrates after Setup", service: service{main: func(a *app) { a.child.print(`relation "accounts" already exists`) }},
+			stops: "leave them out of Setup",
+		},
 		{name: "a program's port is in use", service: service{main: func(a *app) { a.child.print("bind: address already in use") }}, stops: "since its port is in use"},
 	})
 }

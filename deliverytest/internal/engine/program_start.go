@@ -246,7 +246,11 @@ func (p *Process) exited(status string) {
 		r.giveUpLocked(judge.Misuse, "the program exits, since its port is in use. Give it one from Process.FreePort, or name its fixed one in Program.Port")
 	case p.work == nil:
 		r.hasExitedEarly = true
-		r.giveUpLocked(judge.Misuse, "the program exits as it starts, with "+status)
+		text := "the program exits as it starts, with " + status
+		if r.Setup != nil && r.trace.HasPrinted("already exists") {
+			text += ". If it creates its own tables, leave them out of Setup, and insert your rows in Start after Run"
+		}
+		r.giveUpLocked(judge.Misuse, text)
 	default:
 		r.hasExitedEarly = true
 		r.giveUpLocked(judge.Exited, "the program exits with "+status)
