@@ -142,7 +142,7 @@ func operationCases() (cases []testCase) {
 		{"amqp idles", cut, "does not consume from a queue"},
 		{"amqp dials-once", cut, "does not consume from a queue"}, {"amqp dials-again", cut},
 		{"announcer stays-away", "request_2/^cut", `does not try to connect to RabbitMQ again.*Accept\("cut connection: stall"`}, {"announcer right", "request_2/^cut"},
-		{"announcer with-loop", firstRequest + "^crash_at_publish", "crashes before publish sold, the request is not atomic: " + unsent},
+		{"announcer with-loop", firstRequest + "^crash_at_publish", "crashes before publish sold, " + unsent},
 		{"kafka consumes-once", "message_2/^rebalance", "group rebalances before message 2, the program does not join its group again"},
 		{"kafka retries-unreadable", backlog + "^unreadable", "a malformed message waits before message 1, the program does not commit"},
 		{"relay needs-listener", firstRequest + "^outage_at_DELETE", "does not repeat its poll"},
@@ -207,8 +207,12 @@ func tillsService(description string) deliverytest.Service[string] {
 			return handle, p.Run(program)
 		},
 	}
-	if role == "forwarder" {
+	switch role {
+	case "forwarder":
 		s.Setup = nil
+	case "nats":
+		// Its consumer allows ten deliveries, so only the length of its pauses decides an outage.
+		s.Attempts = 6
 	}
 	return s
 }
