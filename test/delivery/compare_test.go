@@ -134,7 +134,7 @@ func compareCases() (cases []testCase) {
 	})
 	add("relayReorders", "request_1/^failure_at_relay_publish_bank$", `bank gets \{[^}]*"version": 2\} before \{[^}]*"version": 1\}.*"sometimes order of publish:bank"`, func(isFlawed bool) func(*testing.T) {
 		return requests(working(2, func(job int, sent error) (map[string]any, bool) {
-			return map[string]any{"key": "k", "version": job}, sent == nil || isFlawed
+			return map[string]any{"key": "k", "event_id": job, "version": job}, sent == nil || isFlawed
 		}))
 	})
 	return cases

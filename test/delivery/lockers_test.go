@@ -63,12 +63,17 @@ type lockers struct {
 }
 
 func (l lockers) service() deliverytest.Service[string] {
+	schema := lockersSchema
+	if l.role == "relay" { // it stores no booking, so only this key makes "b1" the ID of a receipt
+		schema += "ALTER TABLE outbox ADD UNIQUE (id)"
+	}
 	return deliverytest.Service[string]{
 		Setup: func(db *sql.DB, _ string) error {
-			_, err := db.Exec(lockersSchema)
+			_, err := db.Exec(schema)
 			return err
 		},
-		Start: l.start,
+		Start:  l.start,
+		Ignore: map[string][]string{"backs-off": {"outbox.due"}, "retention": {"outbox"}}[l.flaw],
 	}
 }
 

@@ -188,10 +188,10 @@ func hiddenProgramCases() []testCase {
 // separateBugCases have a harmless failure or a known bug, whose Accept must not cover another bug.
 func separateBugCases() []testCase {
 	const (
-		faults = firstRequest + "^(crash|failure|late_answer)"
+		faults = firstRequest + "^(crash|failure|outage|late_answer)"
 		schema = "CREATE TABLE hits (account text); CREATE TABLE payments (id text)"
 
-		countedOnly = "crash, failure, late answer: hits without accounts and payments"
+		countedOnly = "crash, failure, outage, late answer: hits without accounts and payments"
 		crashedNote = "crash, late answer: accounts and payments without publish:thanks"
 		failedNote  = "failure: missing publish:thanks"
 		racedCopy   = "duplicate race: copies of credited"
