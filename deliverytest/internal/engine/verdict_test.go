@@ -217,7 +217,20 @@ func TestNoExcuses(t *testing.T) {
 	runCases(t, []testCase{
 		{
 			name: "a cleanup beside a lost message", only: "failure at UPDATE", fails: []string{"failure: " + lost},
-			service: service{handle: ignoresErrors, relay: cleansUp},
+			service: service{handle: ignoresErrors, relay: cleansUp}, omits: "add to Ignore",
+		},
+		{
+			name: "a cleanup acts when the test ends a lease", only: "crash at relay publish",
+			service: service{
+				handle: func(a *app, e event) error {
+					_, err := a.db.insert("receipts", row{ID: e.ID, Due: time.Now().Add(30 * time.Minute)})
+					return errors.Join(err, storeEvent(a, e))
+				},
+				relay: func(a *app) error {
+					return errors.Join(leasingRelay(time.Minute)(a), a.db.delete("receipts", func(r row) bool { return r.Due.Before(time.Now()) }))
+				},
+			},
+			fails: []string{"crash: missing receipts"}, says: `add to Ignore: "receipts"`,
 		},
 		{name: "a worker beside a lost time", service: extending(false), only: "crash at UPDATE", fails: []string{"crash: tickets.due too early"}},
 		{name: "a worker beside a right time", service: extending(true), only: "crash"},

@@ -90,7 +90,7 @@ func (j *Judge) ignorePatterns(g *group) []string {
 		// The test lets time pass only while something differs. So if only bookkeeping differed at
 		// some moment, ignoring it also ends what the passing of time has added, such as a cleanup.
 		for _, differences := range append(slices.Clip(g.BeforeShifts), differences) {
-			if patterns := j.bookkeeping(differences, g.IsInRelay); patterns != nil {
+			if patterns := j.bookkeeping(differences, g.Outcome); patterns != nil {
 				return patterns
 			}
 		}
@@ -99,16 +99,16 @@ func (j *Judge) ignorePatterns(g *group) []string {
 		return nil
 	}
 	// A half-done request becomes atomic if either of its sides is left out.
-	if patterns := j.bookkeeping(g.Done, g.IsInRelay); patterns != nil {
+	if patterns := j.bookkeeping(g.Done, g.Outcome); patterns != nil {
 		return patterns
 	}
-	return j.bookkeeping(g.Undone, g.IsInRelay)
+	return j.bookkeeping(g.Undone, g.Outcome)
 }
 
 // bookkeeping returns the quoted patterns for Service.Ignore that cover the differences, or nil
 // unless each difference looks like a record of attempts, a lock, a cache, a counter or a log.
-// isInRelay says whether the fault has hit a relay.
-func (j *Judge) bookkeeping(differences []state.Difference, isInRelay bool) (patterns []string) {
+// o is the outcome that has the differences.
+func (j *Judge) bookkeeping(differences []state.Difference, o *Outcome) (patterns []string) {
 	isMainStore := !slices.ContainsFunc(j.FaultFree.Sources(), func(source string) bool {
 		return state.IsTable(source) && !isKey(source)
 	})
@@ -122,11 +122,14 @@ func (j *Judge) bookkeeping(differences []state.Difference, isInRelay bool) (pat
 		isBesideAttempts := slices.ContainsFunc(differences, func(other state.Difference) bool {
 			return other.Source == d.Source && isNamed(other)
 		})
-		isBackoff := isBesideAttempts && (d.IsTime() || isInRelay && d.Excess() > 0) ||
-			isInRelay && state.IsTable(d.Source) && d.Lateness() != 0 && d.Lateness().Abs() < 26*time.Hour
+		isBackoff := isBesideAttempts && (d.IsTime() || o.IsInRelay && d.Excess() > 0) ||
+			o.IsInRelay && state.IsTable(d.Source) && d.Lateness() != 0 && d.Lateness().Abs() < 26*time.Hour
+		// A row that was not missing before the test let time pass has been deleted by a cleanup.
+		isCleanedUp := d.Kind == state.Missing && o.BeforeShifts != nil &&
+			!slices.ContainsFunc(o.BeforeShifts[0], func(before state.Difference) bool { return before.Name == d.Name })
 		switch {
 		case isKey(d.Source) && !isMainStore,
-			state.IsTable(d.Source) && (j.isOnlyAfterFault(d) || words.Bookkeeping.MatchString(d.Source)):
+			state.IsTable(d.Source) && (j.isOnlyAfterFault(d) || isCleanedUp || words.Bookkeeping.MatchString(d.Source)):
 			patterns = append(patterns, strconv.Quote(d.Source))
 		case isNamed(d), isBackoff, d.IsHeader():
 			patterns = append(patterns, strconv.Quote(d.Pattern()))
