@@ -214,8 +214,8 @@ func (c testCase) run() (v verdict) {
 		switch decided := j.Decide(scenario, test.Outcomes(scenario), scenario.Name()); decided.Status {
 		case judge.Aborted:
 			return verdict{err: errors.New(decided.Text)}
-		case judge.Skipped:
-			v.notes = append(v.notes, "skipped "+scenario.Name())
+		case judge.Passed, judge.Skipped:
+			v.notes = append(v.notes, decided.Text)
 		}
 	}
 	v.notes = append(v.notes, j.Tolerated(), j.Untested())

@@ -114,9 +114,9 @@ func TestOutages(t *testing.T) {
 			name: "a handler gives up after ten deliveries", service: countingDeliveries(10), only: "outage at publish", configure: ignoringCount,
 			fails: []string{"outage: missing publish:credited"},
 		},
-		{name: "a handler's deliveries outlast the outage", service: countingDeliveries(13), only: "outage at publish", configure: ignoringCount, omits: "skipped"},
+		{name: "a handler's deliveries outlast the outage", service: countingDeliveries(13), only: "outage at publish", configure: ignoringCount, omits: "the same as"},
 		{name: "a shorter outage", service: service{handle: retrying(3, drop)}, only: "outage at BEGIN", configure: func(s *Spec) { s.Attempts = 2 }},
-		{name: "an outage without a retry repeats the failure", service: service{handle: credit}, only: "at BEGIN", says: "skipped message 1/outage at BEGIN"},
+		{name: "an outage without a retry repeats the failure", service: service{handle: credit}, only: "at BEGIN", says: "the same as the scenario failure at BEGIN"},
 		{name: "a dead letter comes again", service: service{handle: retrying(2, publishDeadLetter)}, configure: withDeadLetters},
 		{
 			name: "an undeclared dead letter", service: service{handle: retrying(2, publishDeadLetter)}, only: "outage at BEGIN",

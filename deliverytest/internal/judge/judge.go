@@ -108,7 +108,7 @@ type Verdict struct {
 func (j *Judge) Decide(s *plan.Scenario, outcomes []*Outcome, pattern string) Verdict {
 	j.judged++
 	if len(outcomes) == 0 {
-		return Verdict{Skipped, "the service does not try again, so this is the same as the scenario " + s.Shorter.Label()}
+		return Verdict{Passed, "the service does not try again, so this is the same as the scenario " + s.Shorter.Label()}
 	}
 	failedBefore := len(j.failed)
 	fail := func(o *Outcome, results ...wrongResult) {
