@@ -162,7 +162,7 @@ func operationCases() (cases []testCase) {
 		{"forwarder no-id", late, "the topic sold gets a second copy"},
 		{"server right", firstRequest + "^first_start"},
 		{"server late-cursor", firstRequest + "^first_start", "comes during the first start, " + unsent + ".*INSERT INTO cursors.*is SLOW"},
-		{"relay passes-failed", relayBacklog + "^failure", `the topic sold gets .*"s2"\} before`},
+		{"relay passes-failed", relayBacklog + "^failure", `the topic sold gets \{"event_id": "s2"[^}]*\} before`},
 		{"relay clears-on-stop", relayBacklog + "^shutdown", unsent},
 	} {
 		cases = append(cases, testCase{name: "tills " + c[0], only: c[1], fails: c[2], test: tills(c[0])})
