@@ -19,6 +19,9 @@ type Command struct {
 	done chan struct{}
 }
 
+// longestLine is the number of bytes at which a line of a program's output is cut off.
+const longestLine = 1 << 16
+
 // Start starts cmd in a process group that is killed when the test binary exits. It calls print for
 // each line of the program's standard output and standard error, and cuts off very long lines. When
 // the program has exited and its output has been read, Start's goroutine calls exited.
@@ -39,7 +42,7 @@ func Start(cmd *exec.Cmd, print func(line string), exited func(*os.ProcessState)
 	printed := make(chan struct{})
 	go func() {
 		defer close(printed)
-		lines := bufio.NewReader(from)
+		lines := bufio.NewReaderSize(from, longestLine)
 		isRest := false
 		for {
 			line, isLong, err := lines.ReadLine()

@@ -184,6 +184,10 @@ func TestMisuse(t *testing.T) {
 			stops: "exits as it starts, with exit status 1.*  connecting to postgres://u:xxxxx@db",
 		},
 		{
+			name: "a program exits with a long line", service: service{main: func(a *app) { a.child.print(fmt.Sprintf("error: %300s", "open key.pem")) }},
+			stops: "exits as it starts.*open key.pem\n",
+		},
+		{
 			name: "a program migrates after Setup", service: service{main: func(a *app) { a.child.print(`relation "accounts" already exists`) }},
 			stops: "leave them out of Setup",
 		},

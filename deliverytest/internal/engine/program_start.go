@@ -235,9 +235,11 @@ func (p *Process) exited(status string) {
 	r := p.run
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	if p.hasEnded() { // the test itself has killed the executable
+		return
+	}
+	r.trace.Exits(p.name)
 	switch {
-	case p.hasEnded():
-		// The test itself has killed the executable.
 	case r.faults.IsReached(), r.faults.IsInjected(), !p.signalled.IsZero():
 		// A program may exit after a fault, as with log.Fatal. A supervisor would start it again.
 		r.trace.Event(p.name, "exits with "+status, "")

@@ -33,10 +33,7 @@ type Trace struct {
 	// the scenarios.
 	Printed map[string]bool
 	// output holds the program's last few lines of output for the report.
-	output []line
-	// stackPrinter is the letter of the last process that has begun to print goroutine stacks. The
-	// further output of that process is left out of the report.
-	stackPrinter string
+	output lastOutput
 }
 
 // A line is one statement, call or other event in a [Trace].
@@ -168,44 +165,45 @@ var (
 	// variableWord matches a word of output that is likely to differ between runs, because it
 	// contains a digit or a hidden secret.
 	variableWord = regexp.MustCompile(`[\w.-]*(?:\d|` + state.Hidden + `)[\w.-]*`)
-	// stackHeading matches the first line of a goroutine's stack, such as "goroutine 1 [running]:".
-	stackHeading = regexp.MustCompile(`^goroutine \d+ .*:$`)
 )
 
-// Prints records a line of output of the given process. It drops colors, empty lines, goroutine
-// stacks and lines that the fault-free run prints too, and keeps the last 12 of the remaining lines
-// for the report.
+// Prints records a line of output of the given process. It drops colors, empty lines and lines that
+// the fault-free run prints too. Of a stack trace, it keeps only the first positions.
 func (t *Trace) Prints(process, text string) {
-	const kept = 12
-	text = strings.Map(func(c rune) rune {
+	text = colors.ReplaceAllString(text, "")
+	if position := framePosition.FindStringSubmatch(text); position != nil {
+		function := t.output.addFrame(process, position[1])
+		delete(t.Printed, variableWord.ReplaceAllString(function, ""))
+		return
+	}
+	text = strings.TrimSpace(strings.Map(func(c rune) rune {
 		if unicode.IsControl(c) {
 			return ' '
 		}
 		return c
-	}, colors.ReplaceAllString(text, ""))
-	text = strings.TrimSpace(text)
-	shape := variableWord.ReplaceAllString(text, "")
-	if text == "" || t.Usual[shape] {
-		return
+	}, text))
+	switch shape := variableWord.ReplaceAllString(text, ""); {
+	case text == "":
+	case stackHeading.MatchString(text):
+		t.output.beginStack(process)
+	case t.Usual[shape]:
+		t.output.unbroken = 0
+	default:
+		if t.Printed == nil {
+			t.Printed = map[string]bool{}
+		}
+		t.Printed[shape] = true
+		t.output.add(process, text)
 	}
-	if t.Printed == nil {
-		t.Printed = map[string]bool{}
-	}
-	t.Printed[shape] = true
-	// Leave out the goroutine stacks that follow a panic, since they would push the panic's message
-	// out of the kept lines.
-	if t.stackPrinter == process {
-		return
-	}
-	if stackHeading.MatchString(text) {
-		t.stackPrinter = process
-	}
-	t.output = append(t.output[max(0, len(t.output)-kept+1):], line{process: process, text: state.Short(text)})
 }
+
+// Exits records that the given process has exited by itself. Its last lines of output are then not
+// shortened, since they mostly say why.
+func (t *Trace) Exits(process string) { t.output.keepEnd(process) }
 
 // HasPrinted reports whether any of the last lines of output that the trace has kept contains text.
 func (t *Trace) HasPrinted(text string) bool {
-	return slices.ContainsFunc(t.output, func(l line) bool { return strings.Contains(l.text, text) })
+	return slices.ContainsFunc(t.output.shown(), func(l outputLine) bool { return strings.Contains(l.text, text) })
 }
 
 // Waits sets why as the remark of the latest line of the given process, to show where the process
@@ -224,7 +222,7 @@ func (t *Trace) Waits(process, why string) {
 // the program's output. It returns err unchanged if the trace is empty.
 func (t *Trace) Explain(err error) error {
 	switch {
-	case len(t.lines) == 0 && len(t.output) == 0:
+	case len(t.lines) == 0 && len(t.output.lines) == 0:
 		return err
 	case len(t.lines) == 0:
 		return fmt.Errorf("%w.\n%s", err, t)
@@ -244,17 +242,20 @@ func (t Trace) Located(locate func(text string) string) string {
 	var processes []string
 	positions := make([]string, len(lines))
 	width := 0
-	for i, l := range slices.Concat(lines, t.output) {
+	for i, l := range lines {
 		if l.process != Nobody {
 			processes = addNew(processes, l.process)
 		}
-		if i < len(lines) && l.kind == operation && locate != nil {
+		if l.kind == operation && locate != nil {
 			positions[i] = locate(strings.TrimPrefix(l.text, OutsideTx))
 			if positions[i] != "" {
 				positions[i] += "  "
 			}
 			width = min(max(width, len(positions[i])), widestColumn)
 		}
+	}
+	for _, l := range t.output.shown() {
+		processes = addNew(processes, l.process)
 	}
 	hasSeveral := len(processes) > 1
 
@@ -286,17 +287,14 @@ func (t Trace) Located(locate func(text string) string) string {
 	}
 
 	switch {
-	case len(t.output) == 0:
+	case len(t.output.lines) == 0:
 	case t.Usual != nil:
 		shown = append(shown, "The program prints this only here:")
 	default:
 		shown = append(shown, "The last output of the program:")
 	}
-	for _, l := range t.output {
-		if hasSeveral {
-			l.text = l.process + ": " + l.text
-		}
-		shown = append(shown, "  "+l.text)
+	for _, l := range t.output.shown() {
+		shown = append(shown, l.format(hasSeveral)...)
 	}
 	var b strings.Builder
 	for _, text := range shown {

@@ -51,11 +51,11 @@ func TestTrace(t *testing.T) {
 			trace.Prints("A", "gives up")
 		}, "The program prints this only here:\n  gives up\n"},
 		{"output has no colors and no stacks", func(trace *Trace) {
-			for _, line := range []string{"\x1b[31mpanic:\tno\x1b[0m", " ", "goroutine 1 [running]:", "main.main()"} {
+			for _, line := range []string{"\x1b[31mpanic:\tno\x1b[0m", " ", "goroutine 1 [running]:", "main.main()", "\tm/main.go:9 +0x1d"} {
 				trace.Prints("A", line)
 			}
 			trace.Prints("B", "starts")
-		}, "The last output of the program:\n  A: panic: no\n  A: goroutine 1 [running]:\n  B: starts\n"},
+		}, "The last output of the program:\n  A: panic: no\n      at m/main.go:9\n  B: starts\n"},
 	} {
 		var trace Trace
 		test.record(&trace)
