@@ -231,7 +231,7 @@ bench-scale: build
 relay:
 	cd test/scaffold && $(GO) test -count=1 -v -run 'TestThroughput|TestBacklog' . -throughput
 
-# The figures of docs/accuracy.md whose inputs are in test/corpus/replay: make replay REPOS=path/to/checkouts
+# The figures of docs/about/accuracy.md whose inputs are in test/corpus/replay: make replay REPOS=path/to/checkouts
 replay:
 	$(call tool,replay) -build $(NEW) -repos "$(REPOS)" $(ARGS)
 

@@ -27,7 +27,7 @@ type Rule struct {
 	// Name is the analyzer's name; Doc the text of its page.
 	Name, Doc string
 	// Tier is the highest tier of each category. A finding is an error only if maintainers
-	// would act on four in five of its kind; see docs/policy.md.
+	// would act on four in five of its kind; see docs/about/compatibility.md.
 	Tier map[string]finding.Tier
 	// Optional lists the categories that are off by default. Most still yield verdicts; see [check.Pass.Reports].
 	Optional []string

@@ -2,7 +2,7 @@
 //
 // The analyzer runs the rules that its settings turn on, and checks the ignore comments. Its
 // results depend only on those settings, the Go files of a package and the facts of its imports.
-// docs/bazel.md has the setup.
+// docs/linter/bazel.md has the setup.
 package nogo
 
 import (

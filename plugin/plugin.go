@@ -1,4 +1,4 @@
-// Package plugin is deliverylint as a module plugin of golangci-lint v2. docs/ci.md shows how
+// Package plugin is deliverylint as a module plugin of golangci-lint v2. docs/linter/ci.md shows how
 // to build it in and turn it on.
 //
 // Its settings in .golangci.yml are those of .deliverylint.yml, which also applies, and baseline.

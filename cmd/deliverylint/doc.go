@@ -8,5 +8,5 @@
 //
 // Run "deliverylint help" for an overview, and "deliverylint explain" for
 // the rules. The full reference is at
-// https://github.com/deliverylint/deliverylint/blob/main/docs/commands.md.
+// https://github.com/deliverylint/deliverylint/blob/main/docs/reference/commands.md.
 package main

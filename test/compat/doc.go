@@ -1,4 +1,4 @@
-// Package compat tests the two promises of docs/policy.md from the position of
+// Package compat tests the two promises of docs/about/compatibility.md from the position of
 // a user: another module that imports deliverylint and runs its command.
 //
 // Each folder testdata/vN holds files that one release wrote, which must not be

@@ -138,7 +138,7 @@ func TestActionBinaryKey(t *testing.T) {
 		return outputs(temp)["key"]
 	}
 	first := keyAfter("README.md")
-	if key := keyAfter("docs/ci.md"); key != first {
+	if key := keyAfter("docs/linter/ci.md"); key != first {
 		t.Errorf("a copy with another manual has the key %s, want %s", key, first)
 	}
 	for _, name := range append(slices.Clone(sources), "internal/new.go") {
@@ -371,7 +371,7 @@ esac
 
 // TestCIRecipes checks the documented recipes for settings that hide findings or cause warnings.
 func TestCIRecipes(t *testing.T) {
-	pages, err := filepath.Glob("docs/*.md")
+	pages, err := filepath.Glob("docs/*/*.md")
 	if err != nil {
 		t.Fatal(err)
 	}

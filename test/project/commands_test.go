@@ -10,7 +10,7 @@ import (
 	"github.com/deliverylint/deliverylint/analyzers"
 )
 
-var update = flag.Bool("update", false, "rewrite the help in docs/commands.md")
+var update = flag.Bool("update", false, "rewrite the help in docs/reference/commands.md")
 
 // commandNames returns the commands that the help lists.
 func commandNames(t *testing.T) []string {
@@ -62,10 +62,10 @@ func TestExplain(t *testing.T) {
 	}
 }
 
-// TestCommandReference checks that docs/commands.md has a section for each command, and
+// TestCommandReference checks that docs/reference/commands.md has a section for each command, and
 // that its transcripts of "deliverylint help" are current.
 func TestCommandReference(t *testing.T) {
-	const name = "docs/commands.md"
+	const name = "docs/reference/commands.md"
 	page := pages(t)[name]
 
 	for _, command := range commandNames(t) {

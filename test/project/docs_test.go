@@ -26,15 +26,10 @@ import (
 // pages returns the Markdown pages by file name.
 func pages(t *testing.T) map[string]string {
 	t.Helper()
-	names, err := filepath.Glob("docs/*.md")
+	names, err := filepath.Glob("docs/*/*.md")
 	if err != nil {
 		t.Fatal(err)
 	}
-	below, err := filepath.Glob("docs/*/*.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	names = append(names, below...)
 	texts := map[string]string{}
 	for _, name := range append(names, "README.md", "CHANGELOG.md", "CONTRIBUTING.md", "test/proof/README.md") {
 		data, err := os.ReadFile(name)
@@ -213,16 +208,16 @@ func TestDocumentedRules(t *testing.T) {
 
 // TestKindsAreDocumented holds the table of kinds to the catalog's own list.
 func TestKindsAreDocumented(t *testing.T) {
-	page := pages(t)["docs/advanced/adding-a-library.md"]
+	page := pages(t)["docs/reference/adding-a-library.md"]
 	for _, kind := range constants(t, "internal/know/catalog/model.go", "Kind") {
 		row := regexp.MustCompile(`(?m)^\| ([a-z-]+, )*` + regexp.QuoteMeta(kind) + `(, [a-z-]+)* \|`)
 		if !row.MatchString(page) {
-			t.Errorf("docs/advanced/adding-a-library.md doesn't tell of kind %s", kind)
+			t.Errorf("docs/reference/adding-a-library.md doesn't tell of kind %s", kind)
 		}
 	}
 	for _, class := range constants(t, "internal/know/catalog/model.go", "Class") {
 		if !strings.Contains(page, "`"+class+"`") {
-			t.Errorf("docs/advanced/adding-a-library.md doesn't tell of class %s", class)
+			t.Errorf("docs/reference/adding-a-library.md doesn't tell of class %s", class)
 		}
 	}
 }

@@ -38,13 +38,13 @@ func TestReadmeExamples(t *testing.T) {
 	}
 }
 
-// TestAdoptingChange applies the diff in docs/adopting.md to the example service, and checks the finding that it quotes.
+// TestAdoptingChange applies the diff in docs/linter/suppressing.md to the example service, and checks the finding that it quotes.
 func TestAdoptingChange(t *testing.T) {
 	dir := commitCopy(t, "examples/shop")
-	from, to, _ := strings.Cut(strings.Trim(samples(t, "docs/adopting.md", "diff")[0], "-\n"), "\n+")
+	from, to, _ := strings.Cut(strings.Trim(samples(t, "docs/linter/suppressing.md", "diff")[0], "-\n"), "\n+")
 	replaceIn(t, filepath.Join(dir, "internal/orders/orders.go"), from, to)
 	out, passed := runCommand(t, "-C", dir, "-cache=off", "-compare=HEAD", "./...")
-	if want := samples(t, "docs/adopting.md", "text")[0]; passed || !strings.Contains(out, want) {
+	if want := samples(t, "docs/linter/suppressing.md", "text")[0]; passed || !strings.Contains(out, want) {
 		t.Errorf("the run does not fail with\n%s\nbut prints\n%s", want, out)
 	}
 }

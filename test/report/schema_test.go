@@ -76,15 +76,10 @@ handlers:
   - {param: example.com/m.T, method: On}
 inbox: {tables: [seen], functions: [example.com/m.Seen]}
 `}
-	pages, err := filepath.Glob(filepath.Join(root, "docs", "*.md"))
+	pages, err := filepath.Glob(filepath.Join(root, "docs", "*", "*.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	advanced, err := filepath.Glob(filepath.Join(root, "docs", "advanced", "*.md"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	pages = append(pages, advanced...)
 	for _, page := range append(pages, filepath.Join(root, "README.md")) {
 		data, err := os.ReadFile(page)
 		if err != nil {

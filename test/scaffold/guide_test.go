@@ -11,11 +11,11 @@ import (
 	"github.com/deliverylint/deliverylint/test/servers"
 )
 
-// TestGuide follows docs/testing.md in a module outside the checkout. It installs the library from
+// TestGuide follows docs/testing/writing-a-test.md in a module outside the checkout. It installs the library from
 // a git URL and records both example tests, which must fail before the repair and pass after it.
 func TestGuide(t *testing.T) {
 	t.Parallel()
-	const page = "../../docs/testing.md"
+	const page = "../../docs/testing/writing-a-test.md"
 	sh := newUser(t, "testdata/guide")
 	sh.initModule("example.com/wallets")
 	sh.install("kafkatest")
@@ -60,7 +60,7 @@ func TestReadme(t *testing.T) {
 func TestTags(t *testing.T) {
 	t.Parallel()
 	sh := newUser(t)
-	sh.console("\n$ " + strings.Replace(indented(t, "../../docs/testing.md", "git config")[0], "URL-OF-YOUR-COPY", "file://$CLONE", 1))
+	sh.console("\n$ " + strings.Replace(indented(t, "../../docs/testing/writing-a-test.md", "git config")[0], "URL-OF-YOUR-COPY", "file://$CLONE", 1))
 	sh.console("\n$ export GOPRIVATE=github.com/deliverylint")
 	sh.expect(`git -C "$CLONE" tag v0.99.0 && "$CLONE/.ci/tags" >/dev/null && "$CLONE/.ci/tags"`, "To publish: git push origin v0.99.0 deliverytest/v0.99.0 ...", 0)
 	for module, oldestGo := range map[string]string{"kafkatest": "1.25.0", "natstest": "1.24.0", "rabbitmqtest": "1.22", "mysqltest": "1.22", "redistest": "1.22"} {
@@ -115,10 +115,10 @@ func (sh *shell) initModule(path string) {
 	run(sh.t, sh.dir, nil, "go", "mod", "edit", "-module", path, "-droprequire", linter, "-dropreplace", linter)
 }
 
-// install runs the steps of docs/testing.md for the module of a broker.
+// install runs the steps of docs/testing/writing-a-test.md for the module of a broker.
 func (sh *shell) install(broker string) {
 	choices := strings.NewReplacer("URL-OF-YOUR-COPY", "file://$CLONE", "kafkatest", broker)
-	for _, line := range indented(sh.t, "../../docs/testing.md", "git config") {
+	for _, line := range indented(sh.t, "../../docs/testing/writing-a-test.md", "git config") {
 		sh.console("\n$ " + choices.Replace(line))
 	}
 }

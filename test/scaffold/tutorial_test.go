@@ -17,7 +17,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 )
 
-// TestTutorial runs the console blocks of docs/tutorial.md, with the test that it shows,
+// TestTutorial runs the console blocks of docs/start/tutorial.md, with the test that it shows,
 // and checks that the event reaches the broker unchanged.
 func TestTutorial(t *testing.T) {
 	t.Parallel()
@@ -29,7 +29,7 @@ func TestTutorial(t *testing.T) {
 	sh.reserved = listener
 	sh.env = append(sh.env, "PATH="+filepath.Dir(build(t))+string(os.PathListSeparator)+os.Getenv("PATH"),
 		"DATABASE_URL="+emptyDatabase(t, sh.database), "NATS_URL="+broker, "ADDR="+listener.Addr().String())
-	for _, block := range fenced.FindAllStringSubmatch(read(t, "../../docs/tutorial.md"), -1) {
+	for _, block := range fenced.FindAllStringSubmatch(read(t, "../../docs/start/tutorial.md"), -1) {
 		switch language, text := block[1], block[2]; language {
 		case "console":
 			sh.console("\n" + strings.TrimSuffix(text, "\n"))

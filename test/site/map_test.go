@@ -23,7 +23,7 @@ import (
 
 var (
 	binary  = flag.String("deliverylint", os.Getenv("DELIVERYLINT"), "test this `binary` instead of building one")
-	picture = flag.Bool("picture", false, "rewrite docs/advanced/map.png")
+	picture = flag.Bool("picture", false, "rewrite docs/linter/map.png")
 )
 
 var hostileTopics = []string{
@@ -120,7 +120,7 @@ func testShop(p tab) {
 		p.await(`(scrollTo(0, 0), scrollY == 0)`)
 		data, err := chromedp.Run(p.ctx, chromedp.CaptureScreenshot())
 		p.check(err)
-		writeFile(p.t, root, "docs/advanced/map.png", data)
+		writeFile(p.t, root, "docs/linter/map.png", data)
 	}
 }
 

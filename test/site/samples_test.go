@@ -42,10 +42,7 @@ var (
 
 func TestSamples(t *testing.T) {
 	top, _ := filepath.Glob("../../*.md") // the patterns are valid
-	docs, _ := filepath.Glob("../../docs/*.md")
-	contributing, _ := filepath.Glob("../../docs/contributing/*.md")
-	advanced, _ := filepath.Glob("../../docs/advanced/*.md")
-	docs = slices.Concat(docs, advanced, contributing)
+	docs, _ := filepath.Glob("../../docs/*/*.md")
 	parsed := map[string]bool{}
 	for _, page := range append(top, docs...) {
 		data, err := os.ReadFile(page)

@@ -63,7 +63,7 @@ func TestLinks(t *testing.T) {
 func TestEveryPageIsThere(t *testing.T) {
 	files := built(t)
 	home := string(files["index.html"])
-	sources := glob(t, "docs/*.md", "docs/*/*.md")
+	sources := glob(t, "docs/*/*.md")
 	for _, doc := range glob(t, "analyzers/*/doc.go") {
 		sources = append(sources, "docs/rules/"+path.Base(path.Dir(doc))+".md")
 	}

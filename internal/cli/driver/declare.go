@@ -41,7 +41,7 @@ for them. A notify annotation with a reason overrides the analysis:
     //deliverylint:notify the page reloads anyway
 
 The verbs and properties are listed at
-https://github.com/deliverylint/deliverylint/blob/main/docs/advanced/requirements.md
+https://github.com/deliverylint/deliverylint/blob/main/docs/linter/advanced.md
 `
 
 // declareOptions are the flags of declare.

@@ -5,7 +5,7 @@ import "github.com/deliverylint/deliverylint/internal/result/rulename"
 // A Row says how the findings of one category are reported.
 type Row struct {
 	Name string
-	// MayBeError reports whether a finding can be an error rather than a warning; see docs/policy.md.
+	// MayBeError reports whether a finding can be an error rather than a warning; see docs/about/compatibility.md.
 	MayBeError bool
 	// Optional reports whether the category is off by default.
 	Optional bool

@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-var update = flag.Bool("update", false, "write docs/rules and docs/libraries.md")
+var update = flag.Bool("update", false, "write docs/rules and docs/reference/libraries.md")
 
 // TestPagesAreFresh fails where a rule's page differs from its doc.go, or
 // stands for no rule; -update writes the pages.

@@ -21,16 +21,16 @@ const librariesIntro = "<!-- Generated from internal/know/catalog/libraries by `
 
 deliverylint recognizes calls into these libraries, directly or through wrappers and generated code such as sqlc's.
 A major version newer than those listed is assumed to behave like its predecessor, and a fork like its original. Other libraries are
-[judged by their API](limits.md#libraries-outside-the-catalog); to describe one, see
-[Adding a library](advanced/adding-a-library.md). The [generated outbox](scaffold.md#an-outbox-that-you-call) supports a shorter list.
-[The catalog](../internal/know/catalog/libraries) has the packages and functions that are covered in each module.
+[judged by their API](../about/limits.md#libraries-outside-the-catalog); to describe one, see
+[Adding a library](adding-a-library.md). The [generated outbox](../linter/outbox-and-inbox.md#an-outbox-that-you-call) supports a shorter list.
+[The catalog](../../internal/know/catalog/libraries) has the packages and functions that are covered in each module.
 A call is not checked if its method may send, acknowledge or write, and the catalog has no entry for it.
 
 For gorm.io/gen, bob and Spanner, a write is recognized, but its columns and conditions are not read. Duplicates, late messages
 and outbox rows are therefore not checked there.
 `
 
-// A section of docs/libraries.md lists the libraries that have one of its features
+// A section of docs/reference/libraries.md lists the libraries that have one of its features
 // and none of an earlier section.
 type section struct {
 	title    string
@@ -150,7 +150,7 @@ func joinVersions(paths []string) string {
 	return strings.Join(list, ", ")
 }
 
-// TestLibrariesPageIsFresh compares docs/libraries.md with the catalog; -update writes it.
+// TestLibrariesPageIsFresh compares docs/reference/libraries.md with the catalog; -update writes it.
 func TestLibrariesPageIsFresh(t *testing.T) {
 	rows := make([][]string, len(sections))
 	for _, lib := range readLibraries(t) {
@@ -164,7 +164,7 @@ func TestLibrariesPageIsFresh(t *testing.T) {
 	}
 	writeSenders(t, page)
 	page.WriteString(libraryLimits)
-	compare(t, "../../../docs/libraries.md", page.Bytes())
+	compare(t, "../../../docs/reference/libraries.md", page.Bytes())
 }
 
 const libraryLimits = `
@@ -174,10 +174,10 @@ Some uses of a supported library are not checked:
 
 | Kind | Example | What to do |
 |---|---|---|
-| A message that is received through an ordinary read | Redis's XRANGE, or a watch on a NATS key-value bucket | [Mark the handler](diagnosing.md#a-missed-handler), because the report does not list it |
-| SQL text that deliverylint cannot reconstruct | The result of goqu's ToSQL | [Declare the function](advanced/requirements.md#functions) with its statement |
+| A message that is received through an ordinary read | Redis's XRANGE, or a watch on a NATS key-value bucket | [Mark the handler](../linter/describing-code.md#a-missed-handler), because the report does not list it |
+| SQL text that deliverylint cannot reconstruct | The result of goqu's ToSQL | [Declare the function](../linter/advanced.md#functions) with its statement |
 | A transaction whose extent is unclear | Options for a transaction manager, or a publish in a hook of bun or GORM | Check yourself what commits together |
-| A callback that runs at an unknown time, or whose error comes back in a list | A worker pool that is not among the [known helpers](../internal/know/catalog/callbacks.yaml) | Make the callback fail, and expect a redelivery |
+| A callback that runs at an unknown time, or whose error comes back in a list | A worker pool that is not among the [known helpers](../../internal/know/catalog/callbacks.yaml) | Make the callback fail, and expect a redelivery |
 | The keys and batches of DynamoDB | A conditional put with values that do not come from the message, or a retry of a batch's failed items | Deliver a message twice, and make one item fail |
 
 The rules also assume these things:

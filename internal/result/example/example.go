@@ -166,7 +166,7 @@ func withoutExample(r repair, st store, b choice, outbox Outbox) []Part {
 	case r == newOutbox && canScaffold:
 		return []Part{{Text: text + " " + b.whyCustom(st) + "This generates an outbox" + chooseDB + ":", Scaffold: finding.Outbox, Flags: st.outboxFlags(b.broker)}}
 	case r == newOutbox && recipe != "":
-		return []Part{{Text: "The recipe for " + recipe + " in deliverylint's docs/recipes.md is an outbox to copy."}}
+		return []Part{{Text: "The recipe for " + recipe + " in deliverylint's docs/linter/other-outboxes.md is an outbox to copy."}}
 	case (r == claim || r == uniqueKey) && canScaffold:
 		return []Part{{Text: text + " This generates an inbox" + chooseDB + ":", Scaffold: finding.Inbox, Flags: st.flags()}}
 	}

@@ -1,4 +1,4 @@
-// Package editors runs what docs/editors.md says in the editors themselves.
+// Package editors runs what docs/linter/editors.md says in the editors themselves.
 package editors
 
 import (
@@ -62,14 +62,14 @@ func check(t *testing.T, got []string, n int) {
 // block is the first text of a language on the page.
 func block(t *testing.T, language string) string {
 	t.Helper()
-	page, err := os.ReadFile(filepath.Join(root, "docs/editors.md"))
+	page, err := os.ReadFile(filepath.Join(root, "docs/linter/editors.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	_, rest, ok := strings.Cut(string(page), "```"+language+"\n")
 	text, _, closed := strings.Cut(rest, "```")
 	if !ok || !closed {
-		t.Fatalf("docs/editors.md has nothing in %s", language)
+		t.Fatalf("docs/linter/editors.md has nothing in %s", language)
 	}
 	return text
 }

@@ -1,5 +1,5 @@
 // Replay measures a build of deliverylint on the stored inputs of test/corpus/replay, and prints the
-// figures of docs/accuracy.md that come from them. Run it from the root of the repository:
+// figures of docs/about/accuracy.md that come from them. Run it from the root of the repository:
 //
 //	make replay REPOS=~/checkouts ARGS='breaks repairs'
 //

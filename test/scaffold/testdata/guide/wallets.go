@@ -1,4 +1,4 @@
-// Package wallets is the service that docs/testing.md tests.
+// Package wallets is the service that docs/testing/writing-a-test.md tests.
 package wallets
 
 import (

@@ -8,4 +8,4 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/kafkatest"
 )
 
-// TestGuide appends the code of docs/testing.md.
+// TestGuide appends the code of docs/testing/writing-a-test.md.

@@ -1,4 +1,4 @@
-// Orders is the service that docs/tutorial.md repairs.
+// Orders is the service that docs/start/tutorial.md repairs.
 package main
 
 import (
