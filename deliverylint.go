@@ -1,8 +1,55 @@
 // Package deliverylint finds the places in a Go module where a message can be
 // lost, applied twice or overwrite newer state.
 //
-// [Run] analyzes whole modules, as the deliverylint command does. [Analyzers]
-// returns the same rules for drivers that analyze one package at a time.
+// [Run] analyzes whole modules, as the deliverylint command does:
+//
+//	report, err := deliverylint.Run(ctx, deliverylint.Config{Dir: "services/orders"})
+//	if err != nil {
+//		return err
+//	}
+//	for _, e := range report.Errors {
+//		fmt.Println("not analyzed:", e)
+//	}
+//	for _, f := range report.Findings {
+//		fmt.Printf("%s: %s (%s)\n", f.Pos, f.Message, f.Name())
+//	}
+//
+// The fields of [Config] correspond to the command's flags. Run needs the go command
+// on PATH. It prints nothing, and it edits no files. It caches results only if
+// Config.CacheDir is set. If you cancel the context, Run stops while it is loading
+// packages, or before it starts on the next module.
+//
+// # Reading a report
+//
+// A [Report] without findings may still have left code unchecked. Before you trust such
+// a report, look at its Gaps, Errors and Warnings, and at the Sites whose verdict is unknown.
+//
+// A Report is plain data with absolute file names. You can encode it with encoding/json,
+// but the result differs from the format that "deliverylint -f json" prints.
+//
+// Later versions may add fields and constants to this package. Name the fields in your
+// struct literals, and give your switch statements a default case.
+//
+// # Applying fixes
+//
+// The fixes of different findings can conflict, so do not apply their edits one by one.
+// Set Config.Fix instead. Run then combines the fixes, analyzes the fixed code, and
+// returns the changed files in Report.Patch for you to review. [Patch.Write] changes
+// either all of these files or none of them. Patch.Steps lists the work that is left
+// for you, such as applying a migration.
+//
+// # Other drivers
+//
+// [Analyzers] returns the rules as go/analysis analyzers that use a module's settings.
+// Such an analyzer sees one package at a time, so it finds less than Run does.
+//
+// Each rule also has a package of its own, such as
+// [github.com/deliverylint/deliverylint/analyzers/earlyack], whose Analyzer runs that rule
+// without settings. The Analyzer reports the categories that are on by default. If the
+// whole rule is off by default, the Analyzer reports all of the rule's categories. To add
+// categories, set the analyzer's flag "also" to a list such as "before-write", or to "all".
+//
+// [github.com/deliverylint/deliverylint/nogo.Analyzer] runs all rules under Bazel.
 package deliverylint
 
 import (
