@@ -3,6 +3,8 @@ package deliverytest_test
 import (
 	"context"
 	"database/sql"
+	"errors"
+	"net/http"
 	"testing"
 
 	_ "github.com/lib/pq"
@@ -19,7 +21,11 @@ var t *testing.T
 func TestExamples(parent *testing.T) {
 	for name, example := range map[string]func(){
 		"messages": ExampleService_Messages,
-		"requests": ExampleService_Requests,
+		"relay":    ExampleProcess_Relay,
+		"run":      ExampleProcess_Run,
+		"serve":    ExampleProcess_Serve,
+		"accept":   ExampleService_Accept,
+		"ignore":   ExampleService_ignore,
 		"late":     ExampleService_Late,
 		"state":    ExampleState,
 	} {
@@ -51,7 +57,7 @@ func ExampleService_Messages() {
 
 // This example checks that an event is published for each new wallet, even if the process crashes
 // or the broker fails. The service uses a transactional outbox and a relay.
-func ExampleService_Requests() {
+func ExampleProcess_Relay() {
 	deliverytest.Service[string]{
 		Setup: migrate,
 		Start: func(p *deliverytest.Process) (deliverytest.Handler[string], error) {
@@ -115,6 +121,79 @@ func ExampleState() {
 					frozen[wallet] = true
 					return nil
 				})
+			}, err
+		},
+	}.Messages(t, "ann")
+}
+
+// This example runs a whole program, an HTTP server, and checks that a request to it is atomic.
+func ExampleProcess_Run() {
+	deliverytest.Service[deliverytest.Request]{
+		Setup: migrate,
+		Start: func(p *deliverytest.Process) (deliverytest.Handler[deliverytest.Request], error) {
+			return p.Sender(8080), p.Run(deliverytest.Program{
+				Path: "./testdata/wallets",
+				Port: 8080,
+				Env:  []string{"DATABASE_URL=" + p.URL()},
+			})
+		},
+	}.Requests(t, deliverytest.Request{Path: "/wallets/bob"})
+}
+
+// This example stubs a payment provider, and checks that each order is charged exactly once. The
+// handler sends the order's ID as an idempotency key, so the provider recognizes a repeated request.
+func ExampleProcess_Serve() {
+	deliverytest.Service[string]{
+		Start: func(p *deliverytest.Process) (deliverytest.Handler[string], error) {
+			url := p.Serve("pay.example", deliverytest.Reply(`{"status": "paid"}`))
+			return func(ctx context.Context, order string) error {
+				request, err := http.NewRequestWithContext(ctx, "POST", url+"/charges?order="+order, nil)
+				if err != nil {
+					return err
+				}
+				request.Header.Set("Idempotency-Key", order)
+				response, err := http.DefaultClient.Do(request)
+				if err != nil {
+					return err
+				}
+				defer response.Body.Close()
+				if response.StatusCode != http.StatusOK {
+					return errors.New(response.Status)
+				}
+				return nil
+			}, nil
+		},
+	}.Messages(t, "o1")
+}
+
+// This example tolerates a known failure. The handler is not idempotent, so a redelivered message
+// pays its bonus twice. The first argument of Accept is the text that the failing test has printed.
+func ExampleService_Accept() {
+	deliverytest.Service[string]{
+		Setup: migrate,
+		Start: func(p *deliverytest.Process) (deliverytest.Handler[string], error) {
+			db, err := open(p)
+			return func(ctx context.Context, wallet string) error {
+				_, err := db.ExecContext(ctx, `UPDATE wallets SET cents = cents + 1 WHERE id = $1`, wallet)
+				return err
+			}, err
+		},
+	}.
+		Accept("redelivery: wallets.cents too high", "a bonus of one cent may be paid twice").
+		Messages(t, "ann")
+}
+
+// This example uses the field Ignore to leave a column out of the comparison. Each delivery of the
+// message increments the column version, but only the column state matters.
+func ExampleService_ignore() {
+	deliverytest.Service[string]{
+		Setup:  migrate,
+		Ignore: []string{"wallets.version"},
+		Start: func(p *deliverytest.Process) (deliverytest.Handler[string], error) {
+			db, err := open(p)
+			return func(ctx context.Context, wallet string) error {
+				_, err := db.ExecContext(ctx, `UPDATE wallets SET state = 'frozen', version = version + 1 WHERE id = $1`, wallet)
+				return err
 			}, err
 		},
 	}.Messages(t, "ann")
