@@ -252,13 +252,13 @@ clients:
 	cd test/clients && $(GO) test -count=1 -timeout 60m . -rows . $(ARGS)
 
 # Regenerates the excerpts of the examples, the rule pages, the library list, the reason codes, the JSON Schema,
-# the recipe for MongoDB and the help in the command reference.
+# the recipe for MongoDB, and the reference for commands, settings, JSON and faults.
 docs:
 	$(GO) test ./internal/fix/scaffold -run Recipe -update
 	$(GO) test ./internal/result/example -run Excerpts -update
 	$(GO) test ./internal/result/docgen -update
 	$(GO) test ./internal/run/settings -run Schema -update
-	$(GO) test ./test/project -run CommandReference -update
+	$(GO) test ./test/project -run Reference -update
 
 # The README and docs as plain HTML below site/: open site/index.html.
 site:

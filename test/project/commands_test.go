@@ -1,16 +1,12 @@
 package project
 
 import (
-	"flag"
-	"os"
 	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/deliverylint/deliverylint/analyzers"
 )
-
-var update = flag.Bool("update", false, "rewrite the help in docs/reference/commands.md")
 
 // commandNames returns the commands that the help lists.
 func commandNames(t *testing.T) []string {
@@ -59,36 +55,6 @@ func TestExplain(t *testing.T) {
 			}
 			seen[body] = true
 		}
-	}
-}
-
-// TestCommandReference checks that docs/reference/commands.md has a section for each command, and
-// that its transcripts of "deliverylint help" are current.
-func TestCommandReference(t *testing.T) {
-	const name = "docs/reference/commands.md"
-	page := pages(t)[name]
-
-	for _, command := range commandNames(t) {
-		if !regexp.MustCompile(`(?m)^## .*\b` + command + `\b`).MatchString(page) {
-			t.Errorf("%s has no section for the command %s", name, command)
-		}
-	}
-
-	transcript := regexp.MustCompile("(?s)(```console\n\\$ deliverylint help (\\w+)\n).*?```")
-	want := transcript.ReplaceAllStringFunc(page, func(block string) string {
-		m := transcript.FindStringSubmatch(block)
-		help, ok := commandHelp(t, m[2])
-		if !ok {
-			t.Errorf("%s: %s", m[2], help)
-		}
-		return m[1] + help + "```"
-	})
-	if *update {
-		if err := os.WriteFile(name, []byte(want), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	} else if page != want {
-		t.Errorf("%s is out of date: run go test ./test/project -run CommandReference -update", name)
 	}
 }
 

@@ -110,7 +110,7 @@ var (
 	Race = &Kind{Name: "race", Fix: lock, IsAcceptedByName: true}
 	// TwoRelays lets the outbox relays of two replicas read the same rows.
 	TwoRelays = &Kind{Name: "two relays", Fix: Fix{"let a relay lock the rows that it sends", "outboxrelay"}}
-	// ExpiredLock pauses a replica as [Pause] does, and deletes a lock that the replica holds.
+	// ExpiredLock pauses a replica during a race, and deletes a lock that the replica holds.
 	ExpiredLock = &Kind{
 		Name: "expired lock", Class: Redelivery,
 		Fix: Fix{Text: "store a token in the lock, and to release the lock by a script that compares the token"},

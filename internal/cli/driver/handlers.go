@@ -47,25 +47,31 @@ If a handler is missing, put //deliverylint:handler above its function.
       see deliverylint lint -h
 `
 
-// handler is one row of the handlers command.
+// A handler is a message handler. `deliverylint handlers -f json` prints `{"version": 1, "handlers": [...]}` with
+// one such object for each handler.
 type handler struct {
-	File     string `json:"file"`
-	Line     int    `json:"line"`
+	File string `json:"file"`
+	Line int    `json:"line"`
+	// The name of the handler.
 	Function string `json:"function"`
-	Package  string `json:"package"`
-	Broker   string `json:"broker"`
-	Ack      string `json:"ack"`
-	// OnError is what the library does with an error, and Reactions what the code makes of it.
-	OnError   string   `json:"onError"`
+	// The import path of the handler's package.
+	Package string `json:"package"`
+	// The broker, such as `kafka`.
+	Broker string `json:"broker"`
+	// How a message is acknowledged: `return`, `explicit`, `auto`, `offset`, `none`, or `response` for a webhook.
+	Ack string `json:"ack"`
+	// What the client library does by default if the handler fails.
+	OnError string `json:"onError"`
+	// What the code does if a write or a publish fails: `redeliver`, `forward`, `reject`, `drop`, `skip` or `unknown`.
 	Reactions []string `json:"reactions"`
-	// Found is the discovery method: registration, interface, loop, webhook, directive, or
-	// dispatch by another handler.
+	// How the handler was found: `registration`, `interface`, `loop`, `webhook`, `directive`, or `dispatch` by another
+	// handler.
 	Found string `json:"found"`
-	// Cumulative reports whether an ack covers all earlier deliveries.
+	// True if an acknowledgement also covers all earlier messages.
 	Cumulative bool `json:"cumulative"`
-	// Does lists the effects of the handler and its callees.
+	// The effects of the handler and of the functions that it calls.
 	Does string `json:"does"`
-	// Verdicts counts the sites whose call chains include the handler, also those of the optional rules.
+	// The numbers of `safe`, `unsafe` and `unknown` sites that the handler reaches, also for rules that are off.
 	Verdicts verdict.Totals `json:"verdicts"`
 	// sites is the text for those that a lint run has. It sets apart the ones that a comment or a setting hides.
 	sites string

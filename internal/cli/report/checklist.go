@@ -40,9 +40,14 @@ func writeMarkdownChecklists(w io.Writer, lists []deliverylint.Checklist) {
 	}
 }
 
+// A jsonChecklist lists what the status `repaired` does not cover for one kind of fix. Its wording may change.
 type jsonChecklist struct {
-	Repair       string   `json:"repair"`
+	// The kind of fix.
+	Repair string `json:"repair"`
+	// The findings that were fixed in this way.
 	Fingerprints []string `json:"fingerprints"`
-	Items        []string `json:"items"`
-	Test         string   `json:"test"`
+	// What you must check yourself.
+	Items []string `json:"items"`
+	// How to test the fix.
+	Test string `json:"test"`
 }

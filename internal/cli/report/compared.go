@@ -119,34 +119,53 @@ func withUncheckedSites(r *deliverylint.Report) []deliverylint.Site {
 	return sites
 }
 
+// A jsonCoverage lists what a comparison leaves to a reviewer.
 type jsonCoverage struct {
-	Edited      []jsonEdited     `json:"edited"`
+	// The edited functions that write, publish or handle messages. The most important function comes first.
+	Edited []jsonEdited `json:"edited"`
+	// The protections in the edited functions, such as an inbox or a version check.
 	Protections []jsonProtection `json:"protections"`
-	Missing     []jsonMissing    `json:"missing"`
-	NotChecked  []jsonUnchecked  `json:"notChecked"`
-	Gaps        []jsonGap        `json:"gaps"`
+	// The protections that are no longer found.
+	Missing []jsonMissing `json:"missing"`
+	// The edited functions that were not fully checked.
+	NotChecked []jsonUnchecked `json:"notChecked"`
+	// The unchecked handlers, publishers and stores that the base commit has too.
+	Gaps []jsonGap `json:"gaps"`
 }
 
+// A jsonEdited is an edited function.
 type jsonEdited struct {
+	// The name of the function.
 	Function string `json:"function"`
 	jsonLine
+	// True if the position is in the base commit.
 	InBase bool `json:"inBase,omitempty"`
 }
 
+// A jsonMissing is a protection that is no longer found. Its position is in the base commit.
 type jsonMissing struct {
-	Name    string `json:"name"`
+	// The name of the protection.
+	Name string `json:"name"`
+	// A sentence that says where the protection is no longer found.
 	Message string `json:"message"`
 	jsonLine
 }
 
+// A jsonProtection is code that keeps a message from being lost, applied twice or applied out of order.
 type jsonProtection struct {
-	Name  string                       `json:"name"`
+	// A description such as `an inbox on payments`. The wording may change.
+	Name string `json:"name"`
+	// `remains` if the protection is still found, which does not prove that it still works.
+	// `added` if only the new code has the protection. `not-proven` if the protection is gone or has a new flaw.
 	State deliverylint.ProtectionState `json:"state"`
 }
 
+// A jsonUnchecked is an edited function that was not fully checked.
 type jsonUnchecked struct {
+	// The name of the function.
 	Function string `json:"function"`
 	jsonLine
+	// The function's sites with the verdict `unknown`.
 	Sites []jsonSite `json:"sites"`
 }
 

@@ -115,17 +115,25 @@ func WriteOmissions(w io.Writer, r *deliverylint.Report, opts Options) {
 	}
 }
 
+// A jsonComparison says what `-compare` has compared.
 type jsonComparison struct {
-	Base        string         `json:"base"`
-	Compared    []string       `json:"compared"`
-	Skipped     []jsonOmission `json:"skipped"`
+	// The full hash of the base commit. It is empty if the repository has no earlier commit.
+	Base string `json:"base"`
+	// The changed files that were compared.
+	Compared []string `json:"compared"`
+	// The changed files that are never linted, such as tests.
+	Skipped []jsonOmission `json:"skipped"`
+	// The code that could not be compared.
 	NotCompared []jsonOmission `json:"notCompared"`
-	Coverage    *jsonCoverage  `json:"coverage,omitempty"`
+	// What is left to review, if the change edits code that writes, publishes or handles messages.
+	Coverage *jsonCoverage `json:"coverage,omitempty"`
 }
 
+// A jsonOmission is code that a comparison has left out.
 type jsonOmission struct {
-	File   string `json:"file"`
-	Line   int    `json:"line,omitempty"`
+	File string `json:"file"`
+	Line int    `json:"line,omitempty"`
+	// Why the code was left out.
 	Reason string `json:"reason"`
 }
 

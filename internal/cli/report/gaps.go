@@ -66,16 +66,25 @@ func writeGapsInFull(w io.Writer, list []deliverylint.Gap, opts Options) {
 	}
 }
 
+// A jsonGap is code that could not be checked.
 type jsonGap struct {
-	Kind     deliverylint.GapKind `json:"kind"`
-	Subject  string               `json:"subject"`
-	File     string               `json:"file"`
-	Line     int                  `json:"line"`
-	Sites    int                  `json:"sites"`
-	Message  string               `json:"message"`
-	Advice   string               `json:"advice"`
-	Settings string               `json:"settings"`
-	Major    bool                 `json:"major"`
+	// The cause: `no-handlers`, `dead-handlers`, `memory`, `no-publishes`, `client`, `ack-mode`, `library`, `callee`,
+	// `guess`, `statement`, `schema`, `value` or `limit`.
+	Kind deliverylint.GapKind `json:"kind"`
+	// The function, library or table concerned.
+	Subject string `json:"subject"`
+	File    string `json:"file"`
+	Line    int    `json:"line"`
+	// The number of sites concerned.
+	Sites int `json:"sites"`
+	// What was not checked.
+	Message string `json:"message"`
+	// How to get the code checked.
+	Advice string `json:"advice"`
+	// The setting that would get the code checked, if there is one.
+	Settings string `json:"settings"`
+	// True if a whole publisher, handler or store was not checked.
+	Major bool `json:"major"`
 }
 
 func (j jsonWriter) gap(g deliverylint.Gap) jsonGap {

@@ -8,9 +8,9 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/slicex"
 )
 
-// This file writes the format -f json. Its types mirror those of package deliverylint, which documents
-// the fields. They are separate so that the format stays the same when the Go API grows, and so that
-// file names can be relative. The methods of jsonWriter each convert one type.
+// This file writes the format -f json. Its types mirror those of package deliverylint. They are separate
+// so that the format stays the same when the Go API grows, and so that file names can be relative. Their
+// comments become docs/reference/json.md. The methods of jsonWriter each convert one type.
 
 // jsonVersion is raised when a field changes its meaning or goes away; new
 // fields don't raise it.
@@ -19,123 +19,208 @@ const jsonVersion = 1
 // A jsonWriter writes a report as one JSON document.
 type jsonWriter struct{ opts Options }
 
-// A jsonDocument is the top-level object.
+// A jsonDocument is the report that `deliverylint -f json` prints.
 type jsonDocument struct {
-	Version  int           `json:"version"`
+	// The version of the format, which is 1. New fields do not change the version.
+	Version int `json:"version"`
+	// The findings, in source order.
 	Findings []jsonFinding `json:"findings"`
-	Groups   []jsonGroup   `json:"groups"`
-	Gaps     []jsonGap     `json:"gaps"`
-	Errors   []jsonMessage `json:"errors"`
-	// These are present if the run has left something out.
-	BelowTier int           `json:"belowTier,omitempty"`
-	Withheld  *jsonWithheld `json:"withheld,omitempty"`
-	Unreached []jsonLine    `json:"unreached,omitempty"`
-	Unbuilt   []jsonUnbuilt `json:"unbuilt,omitempty"`
-	// These are present in a comparison.
+	// The groups of findings that need the same fix, in the order of the text report.
+	Groups []jsonGroup `json:"groups"`
+	// The code that could not be checked.
+	Gaps []jsonGap `json:"gaps"`
+	// The errors that have kept code from being analyzed, such as a type error.
+	Errors []jsonMessage `json:"errors"`
+	// The number of warnings that `-tier` leaves out.
+	BelowTier int `json:"belowTier,omitempty"`
+	// The low-confidence findings that are hidden.
+	Withheld *jsonWithheld `json:"withheld,omitempty"`
+	// The places of findings in code that no `main` function reaches.
+	Unreached []jsonLine `json:"unreached,omitempty"`
+	// The files that were not read because of their build tags.
+	Unbuilt []jsonUnbuilt `json:"unbuilt,omitempty"`
+	// With `-compare`: the base commit, and the files that were compared.
 	Comparison *jsonComparison `json:"comparison,omitempty"`
-	Notes      []jsonFinding   `json:"notes,omitzero"`
-	Gone       []jsonGone      `json:"gone,omitzero"`
+	// With `-compare`: remarks that do not fail the run.
+	Notes []jsonFinding `json:"notes,omitzero"`
+	// With `-compare`: the findings that only the base commit has.
+	Gone []jsonGone `json:"gone,omitzero"`
+	// With `-compare`: what you must still check yourself for the findings that are `repaired`.
 	Checklists []jsonChecklist `json:"checklists,omitempty"`
-	Remaining  []jsonRemaining `json:"remaining,omitzero"`
-	Unrepaired []string        `json:"unrepaired,omitzero"`
+	// With `-compare`: the old findings whose code was edited, and that are still reported.
+	Remaining []jsonRemaining `json:"remaining,omitzero"`
+	// With `-compare`: the fingerprints of the findings that fail `-require-repaired`.
+	Unrepaired []string `json:"unrepaired,omitzero"`
 	jsonVerdicts
 }
 
+// A jsonFinding is one reported bug.
 type jsonFinding struct {
-	Rule        string          `json:"rule"`
-	Tier        string          `json:"tier"`
-	Evidence    string          `json:"evidence"`
-	File        string          `json:"file"`
-	Line        int             `json:"line"`
-	Column      int             `json:"column"`
-	EndLine     int             `json:"endLine"`
-	EndColumn   int             `json:"endColumn"`
-	Function    string          `json:"function"`
-	Message     string          `json:"message"`
-	Flow        []jsonMessage   `json:"flow"`
-	Fixes       []jsonFix       `json:"fixes"` // safe fixes only: readers apply these without review
-	UnsafeFixes []jsonFix       `json:"unsafeFixes"`
-	NoFix       *jsonNoFix      `json:"noFix,omitempty"`
-	FixSetting  *jsonFixSetting `json:"fixSetting,omitempty"`
-	Plan        *jsonPlan       `json:"plan,omitempty"`
-	Fingerprint string          `json:"fingerprint"`
-	Publisher   string          `json:"publisher,omitempty"`
-	Topic       string          `json:"topic,omitempty"`
-
-	Group           string                `json:"group"`
-	Priority        deliverylint.Priority `json:"priority"`
-	PriorityReasons []string              `json:"priorityReasons,omitempty"`
-	Consumers       []jsonConsumer        `json:"consumers,omitzero"`
-	Redelivery      string                `json:"redelivery,omitempty"`
-	Advice          string                `json:"advice,omitempty"`
+	// The rule and its category, such as `publishoutsidetx/after-commit`.
+	Rule string `json:"rule"`
+	// The severity: `error` or `warning`.
+	Tier string `json:"tier"`
+	// How certain the finding is. `proven` means that each step follows from the source or from a library's known
+	// behavior.
+	// `declared` means that a comment or a setting says what a call does.
+	// `by name` means that only a name suggests a publisher, store or handler.
+	// `possible callee` means that only some targets of a call have the effect, or that a send on a channel counts as
+	// a publish.
+	// `incomplete` means that the analysis reached a limit, and skipped code that might prevent the bug.
+	// Findings with `by name` or `possible callee` have low confidence.
+	Evidence string `json:"evidence"`
+	File     string `json:"file"`
+	Line     int    `json:"line"`
+	Column   int    `json:"column"`
+	// The line on which the reported code ends.
+	EndLine int `json:"endLine"`
+	// The column at which the reported code ends.
+	EndColumn int `json:"endColumn"`
+	// The function that contains the place.
+	Function string `json:"function"`
+	// The sentence that describes the bug.
+	Message string `json:"message"`
+	// The steps that lead to the bug.
+	Flow []jsonMessage `json:"flow"`
+	// The safe automatic fixes, which a tool may apply without review.
+	Fixes []jsonFix `json:"fixes"`
+	// The automatic fixes that rest on assumptions.
+	UnsafeFixes []jsonFix `json:"unsafeFixes"`
+	// Why the finding has no automatic fix.
+	NoFix *jsonNoFix `json:"noFix,omitempty"`
+	// The setting that would enable an automatic fix, or a fix without a migration.
+	FixSetting *jsonFixSetting `json:"fixSetting,omitempty"`
+	// The steps for fixing the bug by hand.
+	Plan *jsonPlan `json:"plan,omitempty"`
+	// The fingerprint, which identifies the finding across runs and ignores line numbers.
+	Fingerprint string `json:"fingerprint"`
+	// The function that publishes the message.
+	Publisher string `json:"publisher,omitempty"`
+	// The topic of the message.
+	Topic string `json:"topic,omitempty"`
+	// The `id` of the finding's group.
+	Group string `json:"group"`
+	// How much damage the bug is likely to do: `high`, `medium` or `low`.
+	Priority deliverylint.Priority `json:"priority"`
+	// The reasons for the priority.
+	PriorityReasons []string `json:"priorityReasons,omitempty"`
+	// The handlers that receive the published message. At most 50 possible receivers are listed.
+	Consumers []jsonConsumer `json:"consumers,omitzero"`
+	// When the handler's messages are redelivered.
+	Redelivery string `json:"redelivery,omitempty"`
+	// The usual fix, in a few words.
+	Advice string `json:"advice,omitempty"`
 }
 
+// A jsonGroup holds the findings that need the same fix.
 type jsonGroup struct {
-	ID           string                 `json:"id"`
-	Kind         deliverylint.GroupKind `json:"kind"`
-	Subject      string                 `json:"subject"`
-	Priority     deliverylint.Priority  `json:"priority"`
-	Fingerprints []string               `json:"fingerprints"`
-	Accept       *jsonAcceptance        `json:"accept,omitempty"`      // removes this group only
-	AcceptWider  *jsonAcceptance        `json:"acceptWider,omitempty"` // removes other groups too
+	// The ID by which findings refer to the group.
+	ID string `json:"id"`
+	// What the findings share: `publisher`, `topic`, `handler`, `column`, `table`, `repair` or `function`.
+	Kind deliverylint.GroupKind `json:"kind"`
+	// The name of what the findings share.
+	Subject string `json:"subject"`
+	// The priority of the group's first finding.
+	Priority deliverylint.Priority `json:"priority"`
+	// The fingerprints of the group's findings.
+	Fingerprints []string `json:"fingerprints"`
+	// The line that suppresses this group and no other group.
+	Accept *jsonAcceptance `json:"accept,omitempty"`
+	// A wider line, which also suppresses other groups.
+	AcceptWider *jsonAcceptance `json:"acceptWider,omitempty"`
 }
 
+// A jsonAcceptance is a comment or a setting that suppresses findings.
 type jsonAcceptance struct {
-	Condition string     `json:"condition"`
-	Text      string     `json:"text"`
-	Places    []jsonLine `json:"places"`
-	Findings  int        `json:"findings"`
+	// The condition under which it is right to suppress the findings.
+	Condition string `json:"condition"`
+	// The line to paste.
+	Text string `json:"text"`
+	// The lines above which to paste a comment. For a setting, the only place is the settings file.
+	Places []jsonLine `json:"places"`
+	// The number of findings that the line suppresses.
+	Findings int `json:"findings"`
 }
 
+// A jsonConsumer is a handler that receives a published message.
 type jsonConsumer struct {
+	// The name of the handler.
 	Function string `json:"function"`
 	jsonLine
-	Effects  []string `json:"effects"`
-	Possible bool     `json:"possible"`
+	// What the handler does with the message, such as `writes orders`.
+	Effects []string `json:"effects"`
+	// True if it is not certain that the handler receives the message.
+	Possible bool `json:"possible"`
 }
 
 // A jsonMessage is a text with a position: an error, or a step in the flow of a finding.
 type jsonMessage struct {
-	File    string `json:"file"`
-	Line    int    `json:"line"`
+	File string `json:"file"`
+	Line int    `json:"line"`
+	// The text.
 	Message string `json:"message"`
 }
 
+// A jsonFix is an automatic fix. A report does not analyze the edited code, so run deliverylint again if you apply
+// the edits yourself.
 type jsonFix struct {
-	Message     string     `json:"message"`
-	Assumptions []string   `json:"assumptions,omitempty"`
-	Edits       []jsonEdit `json:"edits"`
-	Creates     []string   `json:"creates,omitempty"`
+	// What the fix does.
+	Message string `json:"message"`
+	// What must be true for an unsafe fix to be right.
+	Assumptions []string `json:"assumptions,omitempty"`
+	// The changes to existing files.
+	Edits []jsonEdit `json:"edits"`
+	// The new files or packages that the fix needs. Apply such a fix with `-fix`.
+	Creates []string `json:"creates,omitempty"`
 }
 
+// A jsonNoFix explains why a finding has no automatic fix.
 type jsonNoFix struct {
+	// The obstacle.
 	Reason string `json:"reason"`
-	Next   string `json:"next"`
+	// What to do instead.
+	Next string `json:"next"`
 }
 
+// A jsonFixSetting is a setting that would enable an automatic fix.
 type jsonFixSetting struct {
+	// What must be true for the setting to be right.
 	Condition string `json:"condition"`
-	Risk      string `json:"risk"`
-	Text      string `json:"text"`
-	File      string `json:"file"`
+	// What can go wrong if the condition is false.
+	Risk string `json:"risk"`
+	// The line to add.
+	Text string `json:"text"`
+	// The settings file.
+	File string `json:"file"`
 }
 
+// A jsonWithheld counts the hidden low-confidence findings.
 type jsonWithheld struct {
-	Findings int                        `json:"findings"`
-	Entries  int                        `json:"entries"`
-	Cause    deliverylint.WithheldCause `json:"cause"`
-	Message  string                     `json:"message"`
+	// The number of hidden findings.
+	Findings int `json:"findings"`
+	// The number of groups that the hidden findings would form.
+	Entries int `json:"entries"`
+	// Why the findings are hidden: `large-module` or `requested`.
+	Cause deliverylint.WithheldCause `json:"cause"`
+	// The same facts as a sentence.
+	Message string `json:"message"`
 }
 
+// A jsonUnbuilt is a file that its build tags exclude.
 type jsonUnbuilt struct {
-	File       string `json:"file"`
+	File string `json:"file"`
+	// The build constraint of the file.
 	Constraint string `json:"constraint"`
 }
 
+// A jsonEdit replaces a range of bytes in a file.
 type jsonEdit struct {
-	File    string `json:"file"`
-	Start   int    `json:"start"`
-	End     int    `json:"end"`
+	File string `json:"file"`
+	// The offset of the first byte to replace.
+	Start int `json:"start"`
+	// The offset after the last byte to replace.
+	End int `json:"end"`
+	// The replacement.
 	NewText string `json:"newText"`
 }
 

@@ -116,48 +116,79 @@ func (t textWriter) site(s *deliverylint.Site, r deliverylint.Reason) string {
 // jsonVerdicts is embedded in the JSON document. Unknown and Sites are present
 // only on request.
 type jsonVerdicts struct {
-	Verdicts  deliverylint.Totals `json:"verdicts"`
-	Publishes int                 `json:"publishes"`
-	Handlers  int                 `json:"handlers"`
-	Warnings  []string            `json:"warnings"`
-	Unknown   []jsonCause         `json:"unknown,omitzero"`
-	Sites     []jsonSite          `json:"sites,omitzero"`
+	// The numbers of sites that are `safe`, `unsafe` and `unknown`.
+	Verdicts deliverylint.Totals `json:"verdicts"`
+	// The number of publishes that were found.
+	Publishes int `json:"publishes"`
+	// The number of message handlers that were found.
+	Handlers int `json:"handlers"`
+	// Warnings about the run, such as a setting that has no effect.
+	Warnings []string `json:"warnings"`
+	// With `-unknown`: the sites that were not checked, grouped by their cause.
+	Unknown []jsonCause `json:"unknown,omitzero"`
+	// With `-sites`: every site with its verdict.
+	Sites []jsonSite `json:"sites,omitzero"`
 }
 
+// A jsonCause holds the sites that were not checked for one reason.
 type jsonCause struct {
-	Code    deliverylint.ReasonCode `json:"code"`
-	Message string                  `json:"message"`
-	Sites   []jsonSite              `json:"sites"`
+	// The reason code, which `deliverylint explain CODE` describes.
+	Code deliverylint.ReasonCode `json:"code"`
+	// The reason as a sentence.
+	Message string `json:"message"`
+	// The sites.
+	Sites []jsonSite `json:"sites"`
 }
 
+// A jsonSite is a place that a rule checks, such as a publish or a write.
 type jsonSite struct {
-	Rule       string                `json:"rule"`
-	Category   string                `json:"category,omitempty"`
-	Kind       deliverylint.SiteKind `json:"kind"`
-	Verdict    deliverylint.Verdict  `json:"verdict"`
-	Triage     deliverylint.Triage   `json:"triage,omitempty"`
-	Suppressed bool                  `json:"suppressed"`
-	File       string                `json:"file"`
-	Line       int                   `json:"line"`
-	Column     int                   `json:"column"`
-	EndLine    int                   `json:"endLine"`
-	Function   string                `json:"function"`
-	Callee     string                `json:"callee"`
-	Calls      []jsonLine            `json:"calls"`
-	Reasons    []jsonReason          `json:"reasons"`
+	// The rule.
+	Rule string `json:"rule"`
+	// For an unsafe site: the category of its finding.
+	Category string `json:"category,omitempty"`
+	// `publish`, `call`, `producer`, `ack`, `receive`, `write`, `duplicate-check`, `relay`, `table`, `external-call`
+	// or `retry`.
+	Kind deliverylint.SiteKind `json:"kind"`
+	// `safe`, `unsafe` or `unknown`. A verdict may change between releases.
+	Verdict deliverylint.Verdict `json:"verdict"`
+	// For an unknown site: `question` if `deliverylint review` asks about the site, `unread` if its code needs a
+	// declaration, or `assumed` if it appears harmless.
+	Triage deliverylint.Triage `json:"triage,omitempty"`
+	// True if the site's finding is suppressed.
+	Suppressed bool   `json:"suppressed"`
+	File       string `json:"file"`
+	Line       int    `json:"line"`
+	Column     int    `json:"column"`
+	// The line on which the site ends.
+	EndLine int `json:"endLine"`
+	// The function that contains the place.
+	Function string `json:"function"`
+	// The function that is called at the site.
+	Callee string `json:"callee"`
+	// The calls that lead from the handler or the site down to the library.
+	Calls []jsonLine `json:"calls"`
+	// The reasons for the verdict.
+	Reasons []jsonReason `json:"reasons"`
 }
 
+// A jsonLine is a position in a file.
 type jsonLine struct {
 	File string `json:"file,omitempty"`
 	Line int    `json:"line,omitempty"`
 }
 
+// A jsonReason is one reason for a verdict. It has a position if its evidence is elsewhere than the site.
 type jsonReason struct {
-	Code    deliverylint.ReasonCode `json:"code"`
-	Basis   deliverylint.Basis      `json:"basis"`
-	Message string                  `json:"message"`
-	Detail  string                  `json:"detail,omitempty"`
-	Advice  string                  `json:"advice,omitempty"`
+	// The reason code, which is stable between releases.
+	Code deliverylint.ReasonCode `json:"code"`
+	// Where the evidence comes from: `source`, `catalog`, `annotation`, `name` or `limit`.
+	Basis deliverylint.Basis `json:"basis"`
+	// The reason as a sentence.
+	Message string `json:"message"`
+	// What the reason is about, such as the name of a table.
+	Detail string `json:"detail,omitempty"`
+	// How to resolve an unknown site.
+	Advice string `json:"advice,omitempty"`
 	jsonLine
 }
 
