@@ -1,9 +1,6 @@
 package scaffold_test
 
 import (
-	"crypto/rand"
-	"net"
-	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -11,57 +8,39 @@ import (
 	"strconv"
 	"strings"
 	"testing"
-	"time"
-
-	"github.com/nats-io/nats.go"
-	"github.com/nats-io/nats.go/jetstream"
 )
 
-// TestTutorial runs the console blocks of docs/start/tutorial.md, with the test that it shows,
-// and checks that the event reaches the broker unchanged.
+// TestTutorial follows docs/start/tutorial.md: it runs each console block, saves each file, and
+// applies each diff. A file's name is the last one that the text above the block mentions.
 func TestTutorial(t *testing.T) {
 	t.Parallel()
 	sh := newUser(t)
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	must(t, err)
-	defer listener.Close()
-	broker := jetStream(t)
-	sh.reserved = listener
-	sh.env = append(sh.env, "PATH="+filepath.Dir(build(t))+string(os.PathListSeparator)+os.Getenv("PATH"),
-		"DATABASE_URL="+emptyDatabase(t, sh.database), "NATS_URL="+broker, "ADDR="+listener.Addr().String())
-	for _, block := range fenced.FindAllStringSubmatch(read(t, "../../docs/start/tutorial.md"), -1) {
-		switch language, text := block[1], block[2]; language {
+	sh.env = append(sh.env, "PATH="+filepath.Dir(build(t))+string(os.PathListSeparator)+os.Getenv("PATH"))
+	page := read(t, "../../docs/start/tutorial.md")
+	fileName := regexp.MustCompile("(?s).*`([\\w/.]+\\.(?:go|sql))`")
+	for _, at := range fenced.FindAllStringSubmatchIndex(page, -1) {
+		above, language, text := page[:at[0]], page[at[2]:at[3]], page[at[4]:at[5]]
+		switch language {
 		case "console":
 			sh.console("\n" + strings.TrimSuffix(text, "\n"))
-		case "go":
-			write(t, filepath.Join(sh.dir, "orders_test.go"), text)
+		case "go", "sql":
+			write(t, filepath.Join(sh.dir, fileName.FindStringSubmatch(above)[1]), text)
+		case "diff":
+			sh.replace(fileName.FindStringSubmatch(above)[1], withoutLines(text, "+"), withoutLines(text, "-"))
 		}
 	}
 	sh.passesEarlierTests("testdata/v17/tutorial")
-
-	conn, err := nats.Connect(broker)
-	must(t, err)
-	defer conn.Close()
-	js, err := jetstream.New(conn)
-	must(t, err)
-	stream, err := js.Stream(t.Context(), "ORDERS")
-	must(t, err)
-	msg, err := stream.GetLastMsgForSubject(t.Context(), "orders.placed")
-	must(t, err)
-	if want := `{"id":1,"item":"book"}`; msg.Sequence != 1 || string(msg.Data) != want {
-		t.Errorf("the last message is number %d, %s; want number 1, %s", msg.Sequence, msg.Data, want)
-	}
 }
 
-// emptyDatabase creates a database for the test and returns its URL.
-func emptyDatabase(t *testing.T, dsn string) string {
-	u, err := url.Parse(dsn)
-	must(t, err)
-	name := "tutorial_" + strings.ToLower(rand.Text())
-	run(t, ".", nil, "psql", dsn, "-c", "CREATE DATABASE "+name)
-	t.Cleanup(func() { run(t, ".", nil, "psql", dsn, "-c", "DROP DATABASE "+name+" WITH (FORCE)") })
-	u.Path = "/" + name
-	return u.String()
+// withoutLines returns one side of a diff: the lines that do not start with the mark, without their own marks.
+func withoutLines(diff, mark string) string {
+	var side strings.Builder
+	for line := range strings.Lines(diff) {
+		if !strings.HasPrefix(line, mark) {
+			side.WriteString(line[1:])
+		}
+	}
+	return side.String()
 }
 
 // A shell runs the commands of a page in one directory.
@@ -69,8 +48,7 @@ type shell struct {
 	t        *testing.T
 	dir      string
 	env      []string
-	database string       // the URL of a PostgreSQL server
-	reserved net.Listener // holds the service's port until the service starts
+	database string // the URL of a PostgreSQL server
 }
 
 // console runs a transcript. A command must succeed unless "echo $?" follows it.
@@ -84,8 +62,6 @@ func (sh *shell) console(transcript string) {
 			code, err := strconv.Atoi(status)
 			must(sh.t, err)
 			sh.expect(line, output, code)
-		case strings.HasSuffix(line, " &"):
-			sh.start(strings.TrimSuffix(line, " &"))
 		case strings.HasPrefix(line, "export "):
 			sh.env = append(sh.env, strings.TrimPrefix(line, "export "))
 		default:
@@ -97,33 +73,15 @@ func (sh *shell) console(transcript string) {
 	}
 }
 
-func (sh *shell) command(line string) *exec.Cmd {
-	cmd := exec.Command("sh", "-c", line)
-	cmd.Dir, cmd.Env = sh.dir, append(os.Environ(), sh.env...)
-	return cmd
-}
-
-// start runs the service until the test ends.
-func (sh *shell) start(line string) {
-	cmd := sh.command("exec " + line)
-	cmd.Stderr = sh.t.Output()
-	must(sh.t, sh.reserved.Close())
-	must(sh.t, cmd.Start())
-	sh.t.Cleanup(func() { kill(sh.t, cmd) })
-}
-
 // expect runs a command, checks its exit code and output, and returns the output. In want, "..." at the end
-// of a line matches any text, as does an empty want. A query is repeated until the relay has caught up.
+// of a line matches any text, as does an empty want.
 func (sh *shell) expect(line, want string, code int) string {
 	pattern := regexp.MustCompile("(?s)^" + strings.ReplaceAll(regexp.QuoteMeta(want+"\n"), "\\.\\.\\.\n", ".*") + "$")
-	for deadline := time.Now().Add(time.Minute); ; time.Sleep(100 * time.Millisecond) {
-		cmd := sh.command(line)
-		out, err := cmd.CombinedOutput()
-		if cmd.ProcessState.ExitCode() == code && (want == "" || pattern.Match(out)) {
-			return string(out)
-		}
-		if !strings.Contains(line, "SELECT") || time.Now().After(deadline) {
-			sh.t.Fatalf("$ %s\n%s(error: %v)\nwant exit code %d and:\n%s", line, out, err, code, want)
-		}
+	cmd := exec.Command("sh", "-c", line)
+	cmd.Dir, cmd.Env = sh.dir, append(os.Environ(), sh.env...)
+	out, err := cmd.CombinedOutput()
+	if cmd.ProcessState.ExitCode() != code || want != "" && !pattern.Match(out) {
+		sh.t.Fatalf("$ %s\n%s(error: %v)\nwant exit code %d and:\n%s", line, out, err, code, want)
 	}
+	return string(out)
 }

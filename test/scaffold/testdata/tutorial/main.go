@@ -1,4 +1,4 @@
-// Orders is the service that docs/start/tutorial.md repairs.
+// Orders is the service that docs/start/tutorial.md fixes.
 package main
 
 import (

@@ -20,7 +20,7 @@ type Service struct {
 	js   jetstream.JetStream
 }
 
-// Place stores an order and announces it.
+// Place stores an order and publishes an event about it.
 func (s *Service) Place(ctx context.Context, item string) error {
 	tx, err := s.pool.Begin(ctx)
 	if err != nil {
