@@ -9,17 +9,17 @@ import (
 	"testing"
 )
 
-// TestReadmeExamples lints the README's wrong code, and checks the entry and the four findings that
-// the README quotes. It then puts each repair in the place of its wrong code, and has -compare confirm it.
+// TestReadmeExamples lints the README's wrong code, and checks the three findings that the README
+// quotes. It then puts each fix in the place of its wrong code, and has -compare confirm the fixes.
 func TestReadmeExamples(t *testing.T) {
 	dir := commitCopy(t, "test/project/testdata/readme")
 	const bugs = 4
 	quotes, code := samples(t, "README.md", "text"), samples(t, "README.md", "go")
-	if len(quotes) != 2+bugs || len(code) != 1+2*bugs {
-		t.Fatalf("got %d quotes and %d Go samples, want a test and its failure, an entry, and a finding, wrong code and a repair for %d bugs", len(quotes), len(code), bugs)
+	if len(quotes) != bugs || len(code) != 1+2*bugs {
+		t.Fatalf("got %d quotes and %d Go samples, want a test, and a quote, wrong code and a fix for %d bugs", len(quotes), len(code), bugs)
 	}
-	// The test and its failure need a server, so TestReadme in test/scaffold checks them.
-	quotes, code = slices.Delete(quotes, 1, 2), slices.Delete(code, 1, 2)
+	// The last bug is shown by a test, which needs a server. TestReadme in test/scaffold checks its failure.
+	quotes, code = quotes[:bugs-1], slices.Delete(code, 2*bugs-1, 2*bugs)
 	out, _ := runCommand(t, "-C", dir, "-cache=off", "./...")
 	out = strings.ReplaceAll(out, " -C "+dir, "") // the README runs the command in the module
 	for _, want := range quotes {
@@ -29,7 +29,7 @@ func TestReadmeExamples(t *testing.T) {
 	}
 
 	indented := func(code string) string { return strings.ReplaceAll(strings.TrimSpace(code), "\n", "\n\t") }
-	for i, file := range []string{"receipts.go", "orders.go", "handlers.go", "handlers.go"} {
+	for i, file := range []string{"orders.go", "handlers.go", "handlers.go", "receipts.go"} {
 		replaceIn(t, filepath.Join(dir, file), indented(code[2*i]), indented(code[2*i+1]))
 	}
 	out, passed := runCommand(t, "-C", dir, "-cache=off", "-compare=HEAD")
@@ -38,14 +38,37 @@ func TestReadmeExamples(t *testing.T) {
 	}
 }
 
-// TestAdoptingChange applies the diff in docs/linter/suppressing.md to the example service, and checks the finding that it quotes.
-func TestAdoptingChange(t *testing.T) {
+// TestPullRequestExample applies the diff in docs/linter/pull-requests.md to the example service, and checks the finding that it quotes.
+func TestPullRequestExample(t *testing.T) {
 	dir := commitCopy(t, "examples/shop")
-	from, to, _ := strings.Cut(strings.Trim(samples(t, "docs/linter/suppressing.md", "diff")[0], "-\n"), "\n+")
+	from, to, _ := strings.Cut(strings.Trim(samples(t, "docs/linter/pull-requests.md", "diff")[0], "-\n"), "\n+")
 	replaceIn(t, filepath.Join(dir, "internal/orders/orders.go"), from, to)
 	out, passed := runCommand(t, "-C", dir, "-cache=off", "-compare=HEAD", "./...")
-	if want := samples(t, "docs/linter/suppressing.md", "text")[0]; passed || !strings.Contains(out, want) {
+	if want := samples(t, "docs/linter/pull-requests.md", "text")[0]; passed || !strings.Contains(out, want) {
 		t.Errorf("the run does not fail with\n%s\nbut prints\n%s", want, out)
+	}
+}
+
+// TestRecipesAreRun checks that each Go sample of the recipes is code that the tests in test/delivery/recipes
+// compile and run, and that the page shows each of those tests.
+func TestRecipesAreRun(t *testing.T) {
+	var source string
+	for _, name := range []string{"shop.go", "recipes_test.go"} {
+		text, err := os.ReadFile("test/delivery/recipes/" + name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		source += string(text)
+	}
+	shown := samples(t, "docs/testing/recipes.md", "go")
+	for _, sample := range shown {
+		if !strings.Contains(source, sample) {
+			t.Errorf("test/delivery/recipes does not contain\n%s", sample)
+		}
+	}
+	const test = "func Test"
+	if got, want := strings.Count(strings.Join(shown, ""), test), strings.Count(source, test); got != want {
+		t.Errorf("the page shows %d tests, want %d", got, want)
 	}
 }
 

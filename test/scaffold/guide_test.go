@@ -39,7 +39,7 @@ func TestGuide(t *testing.T) {
 	sh.passesEarlierTests("testdata/v17/guide")
 }
 
-// TestReadme runs the README's test on the code of its first bug, and then on its repair.
+// TestReadme runs the README's test on the code of its last bug, and then on its fix.
 func TestReadme(t *testing.T) {
 	t.Parallel()
 	const page = "../../README.md"
@@ -47,11 +47,11 @@ func TestReadme(t *testing.T) {
 	sh.initModule("example.com/shop")
 	sh.install("natstest")
 	code := samples(t, page, "go")
-	bug, test, repair := code[0], code[1], code[2]
+	bug, test, repair := code[6], code[7], code[8]
 	sh.appendTo("receipts_test.go", test)
 	sh.expect("DELIVERYTEST_RECORD=1 go test -run TestReceipts/recorded", "", 0)
 
-	sh.expectFailure("go test", samples(t, page, "text")[1])
+	sh.expectFailure("go test", samples(t, page, "text")[3])
 	sh.replace("receipts.go", strings.ReplaceAll(strings.TrimSpace(bug), "\n", "\n\t"), repair)
 	sh.expect("go test", "PASS\n...", 0)
 }
@@ -60,7 +60,7 @@ func TestReadme(t *testing.T) {
 func TestTags(t *testing.T) {
 	t.Parallel()
 	sh := newUser(t)
-	sh.console("\n$ " + strings.Replace(indented(t, "../../docs/testing/writing-a-test.md", "git config")[0], "URL-OF-YOUR-COPY", "file://$CLONE", 1))
+	sh.console("\n$ " + strings.Replace(indented(t, "../../docs/start/install.md", "git config")[0], "URL-OF-YOUR-COPY", "file://$CLONE", 1))
 	sh.console("\n$ export GOPRIVATE=github.com/deliverylint")
 	sh.expect(`git -C "$CLONE" tag v0.99.0 && "$CLONE/.ci/tags" >/dev/null && "$CLONE/.ci/tags"`, "To publish: git push origin v0.99.0 deliverytest/v0.99.0 ...", 0)
 	for module, oldestGo := range map[string]string{"kafkatest": "1.25.0", "natstest": "1.24.0", "rabbitmqtest": "1.22", "mysqltest": "1.22", "redistest": "1.22"} {
@@ -115,10 +115,10 @@ func (sh *shell) initModule(path string) {
 	run(sh.t, sh.dir, nil, "go", "mod", "edit", "-module", path, "-droprequire", linter, "-dropreplace", linter)
 }
 
-// install runs the steps of docs/testing/writing-a-test.md for the module of a broker.
+// install runs the steps of docs/start/install.md for the module of a broker.
 func (sh *shell) install(broker string) {
 	choices := strings.NewReplacer("URL-OF-YOUR-COPY", "file://$CLONE", "kafkatest", broker)
-	for _, line := range indented(sh.t, "../../docs/testing/writing-a-test.md", "git config") {
+	for _, line := range indented(sh.t, "../../docs/start/install.md", "git config") {
 		sh.console("\n$ " + choices.Replace(line))
 	}
 }
