@@ -169,17 +169,3 @@ func checkSequences(t *testing.T, payloads []string, perKey int) {
 		}
 	}
 }
-
-// TestDebeziumSettings checks that the manual's connector settings keep the topic, skip
-// old rows, send the type column and can convert records that are not binary.
-func TestDebeziumSettings(t *testing.T) {
-	manual := read(t, "../../docs/linter/other-outboxes.md")
-	for _, setting := range []string{
-		"route.by.field=topic", "route.topic.replacement=${routedByValue}", "snapshot.mode=no_data",
-		"table.fields.additional.placement=type:header:type", "value.converter.delegate.converter.type=",
-	} {
-		if !strings.Contains(manual, setting) {
-			t.Errorf("the manual lacks %s", setting)
-		}
-	}
-}

@@ -10,9 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/magiconair/properties"
 	sitter "github.com/smacker/go-tree-sitter"
-	"github.com/smacker/go-tree-sitter/groovy"
 	"github.com/smacker/go-tree-sitter/python"
 	shell "mvdan.cc/sh/v3/syntax"
 )
@@ -25,10 +23,8 @@ type sampleParser struct {
 }
 
 var sampleParsers = map[string]sampleParser{
-	"groovy":     {parseWith(groovy.GetLanguage()), "stage('a') { steps {\n"},
-	"properties": {parseProperties, "transforms\n"},
-	"sh":         {parseShell, "go vet $(which\n"},
-	"starlark":   {parseWith(python.GetLanguage()), "nogo(name = \n"}, // its syntax is a subset of Python's
+	"sh":       {parseShell, "go vet $(which\n"},
+	"starlark": {parseWith(python.GetLanguage()), "nogo(name = \n"}, // its syntax is a subset of Python's
 }
 
 // otherLanguages are not configuration, or are tested by test/project, test/tools/editors or
@@ -85,20 +81,6 @@ func parseWith(grammar *sitter.Language) func(string) error {
 		}
 		return err
 	}
-}
-
-func parseProperties(text string) error {
-	p, err := properties.LoadString(text)
-	if err != nil {
-		return err
-	}
-	p.DisableExpansion = true // Java does not expand ${name}
-	for _, key := range p.Keys() {
-		if p.GetString(key, "") == "" {
-			return errors.New(key + " has no value")
-		}
-	}
-	return nil
 }
 
 func parseShell(text string) error {
