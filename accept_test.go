@@ -59,7 +59,7 @@ func TestSlowPastedLines(t *testing.T) {
 				compareFindings(t, left, kept, shift)
 			}
 			checkWiderLines(t, dir, groups)
-			t.Logf("%d entries", len(groups))
+			t.Logf("%d groups", len(groups))
 		})
 	}
 }

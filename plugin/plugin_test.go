@@ -194,7 +194,7 @@ func Place(db *sql.DB, bus Publisher, id string) error {
 		if _, err := p.(plugin).analyzers([]string{"run"}, &stderr); err != nil {
 			t.Fatal(err)
 		}
-		if strings.Contains(stderr.String(), "1 doubtful finding withheld") != (conf["doubtful"] == "withhold") {
+		if strings.Contains(stderr.String(), "1 low-confidence finding hidden") != (conf["doubtful"] == "withhold") {
 			t.Errorf("%v: standard error: %s", conf, &stderr)
 		}
 	}

@@ -21,7 +21,7 @@
 // message to an entry of a map or to an entity that it is given.
 //
 // arrival-time: the time of delivery is stored where other code needs the time of the event. A
-// late message then looks like the newest.
+// out-of-order message then looks like the newest.
 //
 //	_, err := m.db.ExecContext(ctx, `UPDATE meters SET reading = $2, measured_at = $3 WHERE id = $1 AND measured_at < $3`,
 //		e.Meter, e.Reading, time.Now())
@@ -36,13 +36,13 @@
 // assumption, and does not claim a bug. This category is off by default. Turn it on for an
 // audit, and with -compare for new code.
 //
-// # Repair
+// # How to fix
 //
 // If messages have no version, allow only the legal previous states (WHERE status = 'pending'),
 // or fetch the current state from the service that owns it. A comparison in Go code works if
 // the row is locked. Acknowledge a message that the guard skips.
 //
-// A row lock or an optimistic lock alone does not help, because the late message loads the
+// A row lock or an optimistic lock alone does not help, because the out-of-order message loads the
 // latest row too. Nor does a comparison with the value that is about to be written, or a time
 // in whole seconds, such as Stripe's "created".
 //
@@ -80,5 +80,5 @@
 //     previous states that a guard allows are checked only against declared transitions.
 //   - In memory, any earlier test of the entity is taken for a guard, and the write is not checked.
 //     Constants, caches and the Apply method of event sourcing are not reported.
-//   - Late deletes, ent's upserts, and values that cannot be traced produce no finding.
+//   - Out-of-order deletes, ent's upserts, and values that cannot be traced produce no finding.
 package assignstate

@@ -18,12 +18,12 @@ import (
 
 // This file writes the message and the steps of a finding.
 
-const regresses = "a late message overwrites a newer state"
+const regresses = "an out-of-order message overwrites a newer state"
 
 // message describes s in one sentence.
 func message(s *candidate) string {
 	if s.arrival {
-		return fmt.Sprintf("%s stores the time of arrival in %s, which is used for ordering: a late message counts as the newest", s.call().Node.Text, target(s))
+		return fmt.Sprintf("%s stores the time of arrival in %s, which is used for ordering: an out-of-order message counts as the newest", s.call().Node.Text, target(s))
 	}
 	if s.fault != nil {
 		return faultMessage(s)
@@ -65,7 +65,7 @@ func faultMessage(s *candidate) string {
 	subject, column := "the guard of "+target(s), s.fault.Column
 	switch s.fault.Kind {
 	case guard.RejectsNewer:
-		return fmt.Sprintf("%s compares %s the wrong way round: a late message is stored, and a newer one is not", subject, column)
+		return fmt.Sprintf("%s compares %s the wrong way round: an out-of-order message is stored, and a newer one is not", subject, column)
 	case guard.ComparesArrival:
 		return fmt.Sprintf("%s compares %s with the time of arrival: %s", subject, column, regresses)
 	case guard.ComparesOtherValue:
@@ -77,7 +77,7 @@ func faultMessage(s *candidate) string {
 	case guard.ComparesOtherRow:
 		return fmt.Sprintf("%s reads %s from another row: %s", subject, column, regresses)
 	case guard.ComparesUnlocked:
-		return fmt.Sprintf("%s reads %s without locking the row: a late message overwrites a concurrent change", subject, column)
+		return fmt.Sprintf("%s reads %s without locking the row: an out-of-order message overwrites a concurrent change", subject, column)
 	}
 	return fmt.Sprintf("%s admits the state %s, against the declared transitions: %s", subject, s.fault.State, regresses)
 }

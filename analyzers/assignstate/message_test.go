@@ -93,9 +93,9 @@ func TestSaid(t *testing.T) {
 		s    candidate
 		want string
 	}{
-		{candidate{chain: way(1), set: told, field: true}, "Order.Status is set from evt.Status with no version or transition guard: a late message overwrites a newer state"},
-		{candidate{chain: way(1), set: made, table: "orders"}, "t.Do sets orders.status to paid with no version or transition guard: a late message overwrites a newer state"},
-		{candidate{chain: way(1), set: now, table: "orders", arrival: true, clock: -1}, "t.Do stores the time of arrival in orders.paid_at, which is used for ordering: a late message counts as the newest"},
+		{candidate{chain: way(1), set: told, field: true}, "Order.Status is set from evt.Status with no version or transition guard: an out-of-order message overwrites a newer state"},
+		{candidate{chain: way(1), set: made, table: "orders"}, "t.Do sets orders.status to paid with no version or transition guard: an out-of-order message overwrites a newer state"},
+		{candidate{chain: way(1), set: now, table: "orders", arrival: true, clock: -1}, "t.Do stores the time of arrival in orders.paid_at, which is used for ordering: an out-of-order message counts as the newest"},
 	} {
 		if got := message(&c.s); got != c.want {
 			t.Errorf("got  %s\nwant %s", got, c.want)

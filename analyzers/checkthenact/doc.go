@@ -1,4 +1,4 @@
-// Package checkthenact reports duplicate checks that are not atomic with the work they guard.
+// Package checkthenact reports deduplication checks that are not atomic with the work they guard.
 //
 // A deduplicating handler checks whether it has seen a message, applies it, and records it.
 // Unless the three steps are atomic, a crash or a concurrent delivery makes it apply the
@@ -29,7 +29,7 @@
 // record-outside-tx: the message is recorded after its work has committed. After a crash in
 // between, the redelivery applies it again.
 //
-// check-outside-tx: two concurrent deliveries both pass the duplicate check, so the message is
+// check-outside-tx: two concurrent deliveries both pass the deduplication check, so the message is
 // applied twice. The check runs outside the transaction of the work, or inside it without a row
 // lock.
 //
@@ -72,7 +72,7 @@
 //		return err
 //	}
 //
-// # Repair
+// # How to fix
 //
 // A call to another service cannot join the transaction, so it needs an idempotency key. A mark
 // that precedes the work needs an expiry time, or a job that resumes abandoned rows.

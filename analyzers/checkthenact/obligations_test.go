@@ -27,7 +27,7 @@ var wantedForBreak = map[string]string{
 	"condition": "applie[sd]( it)? twice",
 	"lock":      "two deliveries both pass",
 	"lockPool":  "two deliveries both pass",
-	"untested":  "gets past|does not stop a duplicate|does not keep a duplicate|row count|both pass|no duplicate check",
+	"untested":  "gets past|does not stop a duplicate|does not keep a duplicate|row count|both pass|no deduplication check",
 	"record":    "a redelivery applies it twice",
 	"reversed":  "reversed",
 	"aborted":   "Postgres has aborted it",
@@ -258,7 +258,7 @@ err = tx.P.UpdateOneID(id).SetStatus("paid").Exec(ctx)` + orFail + `
 err = <<workPool:tx~client>>.P.UpdateOneID(id + "/sum").AddTotal(5).Exec(ctx)` + orFail + `return tx.Commit() }
 func Run() { in, _ := ch.Consume("q", "", false, false, false, false, nil)
 for m := range in { if apply(m.MessageId) == nil { m.Ack(false) } else { m.Nack(false, true) } } }`
-	for broken, want := range map[string]string{"": "^$", "lock": "both pass", "lockPool": "both pass", "untested": "no duplicate check", "workPool": "does not use"} {
+	for broken, want := range map[string]string{"": "^$", "lock": "both pass", "lockPool": "both pass", "untested": "no deduplication check", "workPool": "does not use"} {
 		p := enginetest.Build(t, enginetest.EntClient+withBreak(src, broken)).Result
 		var got string
 		for _, f := range slices.Concat(missinginbox.Check(p, nil), checkthenact.Check(p, nil)) {

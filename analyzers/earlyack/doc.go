@@ -114,14 +114,14 @@
 // Instead, also take over the entries that have been idle for too long. Call XAutoClaim with
 // the name of the consumer, and handle the entries that it returns like new ones.
 //
-// # Repair
+// # How to fix
 //
 // A later Kafka commit also covers a failed message. So the consumer must stop, retry that
 // message, or publish it to a retry topic before it reads on. A redelivery repeats the work, so
 // make that idempotent first; see missinginbox.
 //
 // Only on-failure has a fix, which needs -fix -unsafe-fixes. It passes the dropped error on to
-// the sender, if the retries have a limit and the work is safe to repeat.
+// the sender, if the retries have a limit and the work is idempotent.
 //
 // # Settings
 //

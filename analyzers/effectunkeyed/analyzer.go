@@ -23,7 +23,7 @@ var Analyzer = New(engine.Analyzer)
 
 // New returns an analyzer like Analyzer that requires the given summary analyzer.
 func New(effects *analysis.Analyzer) *analysis.Analyzer {
-	return perpackage.NewRule(Name, "find payments, mail and HTTP requests that a retry repeats\n\nThe call runs in a redelivered handler or in a transaction, and has no stable idempotency key.", effects, Run, Fix)
+	return perpackage.NewRule(Name, "find payments, emails and HTTP requests that a retry repeats\n\nThe call runs in a redelivered handler or in a transaction, and has no stable idempotency key.", effects, Run, Fix)
 }
 
 // Check calls [Run] and returns the findings. If limited is not nil, it is called

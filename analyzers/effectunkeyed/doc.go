@@ -1,4 +1,4 @@
-// Package effectunkeyed reports payments, mail, SMS and HTTP requests that a retry
+// Package effectunkeyed reports payments, email, SMS and HTTP requests that a retry
 // repeats because they have no stable idempotency key.
 //
 // A call to another service is not part of the database transaction, so neither an inbox
@@ -18,7 +18,7 @@
 // # Categories
 //
 // no-idempotency-key: a handler calls another service with no idempotency key and no
-// duplicate check. A redelivery repeats the payment, mail or request.
+// deduplication check. A redelivery repeats the payment, email or request.
 //
 // key-per-attempt: the idempotency key is random or comes from the clock, so the service
 // takes a retry for a new request. The rule also reports a handler that publishes a message
@@ -39,10 +39,10 @@
 //
 // Instead, store the request in an outbox table, and make the call from there.
 //
-// # Repair
+// # How to fix
 //
 // SMTP and many SMS services take no idempotency key, so a crash can always either repeat
-// or lose the mail or SMS. If you prefer a loss, record the message as handled and commit
+// or lose the email or SMS. If you prefer a loss, record the message as handled and commit
 // before the call. If you prefer a duplicate, record it after the call and turn off the
 // category before-record. To move a call out of a transaction, store the request in an
 // outbox table and send it from there.
@@ -65,7 +65,7 @@
 //
 // # Limits
 //
-// GET, PUT and DELETE requests, uploads and cancellations are taken to be safe to repeat.
+// GET, PUT and DELETE requests, uploads and cancellations are taken to be idempotent.
 //
 // A call is not checked if it may be harmless to repeat, or if something else may detect the
 // duplicate. Examples are a PATCH, a POST that appears to be a query, and a request with a field

@@ -41,7 +41,7 @@
 //	_, err := c.db.ExecContext(ctx, `INSERT INTO payments (id, account, cents) VALUES ($1, $2, $3) ON CONFLICT (id) DO NOTHING`,
 //		e.ID, e.Account, e.Cents)
 //
-// # Repair
+// # How to fix
 //
 // A write needs no inbox if repeating it changes nothing. Store an absolute value, take the
 // unique key from the message, or require the previous state (WHERE status = 'pending'). If a
@@ -71,8 +71,8 @@
 //     metric. "deliverylint -sites" gives the reason for each write that is not reported.
 //   - An insert is reported only if the table's keys are known. Files, caches and calls to
 //     other services are not checked.
-//   - A duplicate check is not recognized if it asks another service, tests the broker's
+//   - A deduplication check is not recognized if it asks another service, tests the broker's
 //     redelivery flag, or filters a list before the loop that writes. If yours does, and the
-//     write is reported, accept the finding with an ignore comment.
+//     write is reported, suppress the finding with an ignore comment.
 //   - DynamoDB's ADD is taken to add a number unless the code shows that its value is a set.
 package missinginbox

@@ -36,7 +36,7 @@ func message(s *candidate) string {
 	case s.incidental.IsValid(): // that test may be a duplicate check
 		return fmt.Sprintf("%s %s: a redelivery applies it twice", name, describeRepeat(r))
 	}
-	return fmt.Sprintf("%s %s with no duplicate check: a redelivery applies it twice", name, describeRepeat(r))
+	return fmt.Sprintf("%s %s with no deduplication check: a redelivery applies it twice", name, describeRepeat(r))
 }
 
 // describeRepeat returns a verb phrase for the write.

@@ -100,7 +100,7 @@
 //
 // Instead, end the batch, or skip the later rows of that key.
 //
-// # Repair
+// # How to fix
 //
 // A relay may reserve rows and commit before it publishes them, if the reservation expires
 // or a job resets stale reservations. "deliverylint scaffold outbox" generates a relay that
@@ -112,7 +112,7 @@
 //
 // # Settings
 //
-// A relay polls a table, sends the rows to a broker or as webhooks, mail or SMS, and marks them.
+// A relay polls a table, sends the rows to a broker or as webhooks, email or SMS, and marks them.
 // Its table may have any name if the relay does nothing else. If it does more, it must claim
 // rows, count attempts or record their delivery, and the names of the table or its columns must
 // suggest messages, as "payload" and "recipient" do.

@@ -43,7 +43,7 @@
 // Instead, wait for the confirmation, and then acknowledge the original. An AMQP channel
 // confirms messages only after a call of ch.Confirm(false).
 //
-// # Repair
+// # How to fix
 //
 // On a queue with a delivery limit, requeue with d.Reject(true): since RabbitMQ 4.3, a Nack
 // does not count toward the limit. A dead-letter exchange alone does not limit retries,

@@ -1,5 +1,5 @@
 // Package publishoutsidetx reports messages that are not published atomically with the database
-// change they announce.
+// change they describe.
 //
 // A database and a broker cannot commit together. In either order, a crash or failure can leave
 // a change without its event, or an event for a change that never happened.
@@ -41,7 +41,7 @@
 //	}
 //	return tx.Commit()
 //
-// before-write: a message is published before the write it announces, which may then fail. This
+// before-write: a message is published before the write that it describes, which may then fail. This
 // category is off by default, because a later write is often unrelated.
 //
 //	if err := o.pub.OrderPaid(ctx, id); err != nil {
@@ -67,13 +67,13 @@
 //
 // Instead, return that error, so that the change is rolled back too.
 //
-// # Repair
+// # How to fix
 //
 // "deliverylint scaffold outbox" generates the table and the relay. A job queue in the same
 // database can serve as the outbox too, if the job is inserted in the transaction, as by
 // River's InsertTx.
 //
-// Moving the publish before the commit is no repair, because the commit can still fail. Neither
+// Moving the publish before the commit is no fix, because the commit can still fail. Neither
 // is marking the row when the publish fails, because that code does not run after a crash.
 //
 // The fix stores the event through the transaction of the change. It uses your own outbox or

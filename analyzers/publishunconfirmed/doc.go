@@ -80,7 +80,7 @@
 // Instead, set DeliveryMode to amqp.Persistent, or to amqp.Transient if the message may be
 // lost.
 //
-// # Repair
+// # How to fix
 //
 // The publishers that "deliverylint scaffold outbox" generates wait for the broker. A client call
 // that stores its message in such an outbox is safe.

@@ -31,7 +31,7 @@
 //
 //	w := &kafka.Writer{Addr: addr, Topic: "prices", Balancer: &kafka.LeastBytes{}, RequiredAcks: kafka.RequireAll, BatchSize: 1}
 //
-// # Repair
+// # How to fix
 //
 // A topic needs no keys if its handlers do not depend on the order, as the page of
 // assignstate describes. In that case, declare the topic with "ordered: false".
@@ -55,5 +55,5 @@
 // without ordering keys, such as RabbitMQ and NATS, are not checked.
 //
 // A key that is taken from the program's data is assumed to identify the entity. The rule does
-// not know the number of partitions, or whether handlers tolerate late messages.
+// not know the number of partitions, or whether handlers tolerate out-of-order messages.
 package publishunkeyed

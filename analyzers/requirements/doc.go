@@ -26,7 +26,7 @@
 //
 // Instead, write the row before the commit, in the same transaction.
 //
-// unguarded-write: a column is overwritten whatever value it holds, so a late write can
+// unguarded-write: a column is overwritten whatever value it holds, so an out-of-order write can
 // undo a newer one. The requirement "guarded" forbids that for the columns that it lists.
 //
 // Instead, compare the stored value in the statement.
@@ -42,7 +42,7 @@
 // Instead, pass constant SQL text, or declare the statement with a //deliverylint:sql comment
 // above a function that does nothing else.
 //
-// # Repair
+// # How to fix
 //
 // This rule has no fixes.
 //

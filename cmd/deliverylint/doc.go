@@ -7,6 +7,5 @@
 //	go vet -vettool=$(which deliverylint) ./...
 //
 // Run "deliverylint help" for an overview, and "deliverylint explain" for
-// the rules. The full reference is at
-// https://github.com/deliverylint/deliverylint/blob/main/docs/reference/commands.md.
+// the rules. The full reference is docs/reference/commands.md in the repository.
 package main

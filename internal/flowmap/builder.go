@@ -213,7 +213,7 @@ func (m *module) addFinding(f *finding.Finding, optIn bool) {
 	}
 	for _, fix := range f.Fixes {
 		if len(fix.Packages) > 0 { // the map could show only a part of it
-			out.NoFix = m.out.Flags.Render(hint.Say("the repair needs generated code; run ").Quote(hint.Lint.With("-fix", "-unsafe-fixes")))
+			out.NoFix = m.out.Flags.Render(hint.Say("the fix needs generated code; run ").Quote(hint.Lint.With("-fix", "-unsafe-fixes")))
 			continue
 		}
 		out.Fixes = append(out.Fixes, Fix{fix.Message, fix.Applicability == finding.Safe, fix.Assumptions, m.diff(fix.Edits)})

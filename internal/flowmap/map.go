@@ -17,7 +17,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/base/verdict"
 )
 
-// A Map is the result. Its JSON encoding is documented in docs/advanced/map.md.
+// A Map is the result. Its JSON encoding is documented in docs/reference/review-and-map.md.
 type Map struct {
 	Version  int       `json:"version"`
 	Name     string    `json:"name"`

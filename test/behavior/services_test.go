@@ -77,7 +77,7 @@ func TestServices(t *testing.T) {
 			fixed, doubts := repair(t, tool, dir, sc)
 			t.Run("after", func(t *testing.T) { deploy(t, dir, sc, postgres, rabbitMQ).provoke(t, fixed) })
 			if len(doubts) > 0 {
-				t.Errorf("the fixes for %v are not proven", doubts)
+				t.Errorf("the fixes for %v are not verified", doubts)
 			}
 			for _, kind := range bugKinds {
 				if want := !slices.Contains(unfixed[name], kind); fixed[kind] != want {
@@ -130,7 +130,7 @@ func repair(t *testing.T, tool, dir string, sc script) (map[bugKind]bool, []stri
 	return fixed, doubts
 }
 
-var notProven = regexp.MustCompile(`the fix for (\w+)\S* is not proven.*`)
+var notProven = regexp.MustCompile(`the fix for (\w+)\S* is not verified.*`)
 
 type finding struct {
 	Rule, Function, Message string

@@ -78,8 +78,8 @@ func withhold(pass *analysis.Pass, found []finding.Finding) []finding.Finding {
 		n, counting := 0, *pass
 		counting.Report = func(analysis.Diagnostic) { n++ }
 		if finding.Report(&counting, withheld); n > 0 {
-			const format = "deliverylint: note: %s: %s of %s withheld; " + finding.HowToShowWithheld + "\n"
-			fmt.Fprintf(os.Stderr, format, pass.Pkg.Path(), phrase.Count(n, "doubtful finding"), found[0].Rule)
+			const format = "deliverylint: note: %s: %s of %s hidden; " + finding.HowToShowWithheld + "\n"
+			fmt.Fprintf(os.Stderr, format, pass.Pkg.Path(), phrase.Count(n, "low-confidence finding"), found[0].Rule)
 		}
 	}
 	return slices.DeleteFunc(found, finding.IsWithheld)

@@ -304,7 +304,7 @@ var table = [count]struct {
 	OutcomeText:         {"outcome-text", 200, NarrowsSearch, "bytes in a string constant that it knows"},
 
 	SmallCallTree:       {"small-call-tree", 100, NarrowsSearch, "functions with effects in a call tree that is always walked"},
-	LargeCallees:        {"large-callees", 8, SkipsCode, "functions with large call trees behind one duplicate check"},
+	LargeCallees:        {"large-callees", 8, SkipsCode, "functions with large call trees behind one deduplication check"},
 	WideStatement:       {"wide-statement", 8, NarrowsSearch, "columns of an update that are traced together"},
 	FootprintFunctions:  {"footprint-functions", 600, NarrowsSearch, "functions with effects below a handler that is searched for guards"},
 	EffectSearch:        {"effect-search", 500, NarrowsSearch, "calls entered in the search for a relay, poller or sweeper"},
@@ -313,11 +313,11 @@ var table = [count]struct {
 	RegisteredClosures:  {"registered-closures", 1000, NarrowsSearch, "paths to closures of a wired outbox that are searched for its sends"},
 	RelayLaunches:       {"relay-launches", 1000, NarrowsSearch, "call paths to the entry point of a generated relay that are examined"},
 	SharedMarks:         {"shared-marks", 64, NarrowsSearch, "repeated uses of helpers that are followed to the updates of one worker"},
-	StoreAccesses:       {"store-accesses", 2000, NarrowsSearch, "store accesses below a call that may be a duplicate check"},
+	StoreAccesses:       {"store-accesses", 2000, NarrowsSearch, "store accesses below a call that may be a deduplication check"},
 	MiddlewareCalls:     {"middleware-calls", 100, NarrowsSearch, "calls above a handler that are searched for a guard"},
 	OrderingValues:      {"ordering-values", 5000, NarrowsSearch, "branches and stored values that may be an ordering guard of one write"},
 	OrderingAllowance:   {"ordering-allowance", 100, NarrowsSearch, "of those on each call chain that do not count"},
-	CheckRoots:          {"check-roots", 12, SkipsCode, "handlers from which a duplicate check is analyzed"},
+	CheckRoots:          {"check-roots", 12, SkipsCode, "handlers from which a deduplication check is analyzed"},
 	LeaseSeconds:        {"lease-seconds", 15 * 60, NarrowsSearch, "seconds until a claim expires that counts as a lock on work in progress"},
 
 	RegionCallees: {"region-callees", 500, NarrowsSearch, "visits of functions below one call that a fix moves into a transaction"},

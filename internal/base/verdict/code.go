@@ -181,7 +181,7 @@ const (
 
 // Advice that several codes share.
 const (
-	review = "if the code is correct, accept it with `//deliverylint:ignore RULE REASON`"
+	review = "if the code is correct, suppress the finding with `//deliverylint:ignore RULE REASON`"
 	rename = "change the name if it is misleading, or " + review
 	notify = "if the message may be lost, add `//deliverylint:notify REASON` to the function that publishes it; otherwise use an outbox"
 )
@@ -204,8 +204,8 @@ var codes = [numCodes]struct {
 	NotVisited:        {"not-visited", Unknown, Source, "no analyzed path reaches the call", review},
 	EffectByName:      {"effect-by-name", Unknown, Name, "an interface method has no implementation, so its effect is inferred from its name", "add `//deliverylint:publish`, `//deliverylint:outbox` or `//deliverylint:write` to the method"},
 	HandlerByName:     {"handler-by-name", Unknown, Name, "the code appears harmless, but its function only looks like a handler", "add `//deliverylint:handler` to the function"},
-	UnconfirmedGuess:  {"unconfirmed-guess", Unknown, Name, "this finding is withheld, as by default in a large module, because it rests on a name", "add `guesses: {\"SYMBOL\": confirmed}` to the settings if the guess is right"},
-	PossibleCallee:    {"possible-callee", Unknown, Source, "this finding is withheld, as by default in a large module, because a call in it may run other code", "run with `-doubtful show` to see it, or " + review},
+	UnconfirmedGuess:  {"unconfirmed-guess", Unknown, Name, "this finding is hidden, as by default in a large module, because it rests on a name", "add `guesses: {\"SYMBOL\": confirmed}` to the settings if the guess is right"},
+	PossibleCallee:    {"possible-callee", Unknown, Source, "this finding is hidden, as by default in a large module, because a call in it may run other code", "run with `-doubtful show` to see it, or " + review},
 	UnreadPublish:     {"unread-publish", Unknown, Name, "a call into a library that was not read looks like a publish", "add `functions: {\"SYMBOL\": {kind: publish}}` to the settings, or `kind: ignore` if it does not publish"},
 	UnreadWrite:       {"unread-write", Unknown, Name, "a call into a library that was not read looks like a write", "add `functions: {\"SYMBOL\": {sql: STATEMENT}}` to the settings, with the SQL that it amounts to, or `kind: ignore` if it does not write"},
 	UnreadSubscribe:   {"unread-subscribe", Unknown, Name, "a call into a library that was not read looks like a subscription", "add `functions: {\"SYMBOL\": {kind: handler, func: N, ack: return, on-error: redeliver}}` to the settings, where N is the index of the handler argument; use `ack: auto, on-error: drop` if no message comes twice, or `kind: ignore`"},
@@ -281,7 +281,7 @@ var codes = [numCodes]struct {
 	Claimed:           {"claimed", Safe, Source, "the handler records or claims the message", ""},
 	DeclaredGuard:     {"declared-guard", Safe, Annotation, "a comment or setting declares that the messages are deduplicated or ordered", ""},
 	NotRedelivered:    {"not-redelivered", Safe, Catalog, "the consumer never receives a message twice", ""},
-	AtomicCheck:       {"atomic-check", Safe, Source, "no path separates the duplicate check from a non-idempotent effect", ""},
+	AtomicCheck:       {"atomic-check", Safe, Source, "no path separates the deduplication check from a non-idempotent effect", ""},
 	AutoAckReplay:     {"auto-ack-replay", Unknown, Catalog, "the write is not idempotent, and a consumer that acknowledges automatically may still see duplicates", review},
 	SchemaUnresolved:  {"schema-unresolved", Unknown, Source, "the unique keys of the table are not known", "add the table's `CREATE TABLE` migration to the repository"},
 	ValueUnresolved:   {"value-unresolved", Unknown, Source, "a key or value could not be traced to the message", review},
@@ -291,10 +291,10 @@ var codes = [numCodes]struct {
 	DuplicateEvent:    {"duplicate-event", Unknown, Source, "a redelivery may add a second event to the outbox", review},
 	DedupeName:        {"dedupe-name", Unknown, Name, "only a name suggests that duplicates are filtered", "declare the function that records the message as handled with `kind: dedupe` under `functions` in the settings"},
 	GuardName:         {"guard-name", Unknown, Name, "only a column name suggests that a condition guards the write", review},
-	PossibleGuard:     {"possible-guard", Unknown, Source, "a call or condition may reject a duplicate or late message", review},
+	PossibleGuard:     {"possible-guard", Unknown, Source, "a call or condition may reject a duplicate or out-of-order message", review},
 	UnlockedGuard:     {"unlocked-guard", Unknown, Source, "the code tests the row before the write, but no transaction or lock was found that covers both", "make the write conditional, or lock the row in its transaction"},
 	MessageIDUnset:    {"message-id-unset", Unknown, Source, "the handler records a message ID that the producer in this module never sets", "set the ID in the producer, or declare another under `messages` in the settings"},
-	CheckPurpose:      {"check-purpose", Unknown, Source, "a lookup can skip the effect, but it may not be a duplicate check", review},
+	CheckPurpose:      {"check-purpose", Unknown, Source, "a lookup can skip the effect, but it may not be a deduplication check", review},
 	RateLimitName:     {"rate-limit-name", Unknown, Name, "a name suggests that the check is a rate limit or replay protection", rename},
 
 	NoOverwrite:     {"no-overwrite", Safe, Source, "the write does not replace a stored value with one that the message determines", ""},

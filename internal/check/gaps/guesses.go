@@ -29,7 +29,7 @@ func OfGuesses(withheld []finding.Finding) (list []Gap) {
 		}
 	}
 	for i := range list {
-		list[i].Message += ", so findings are withheld at " + phrase.Count(len(list[i].Sites), "place")
+		list[i].Message += ", so findings are hidden at " + phrase.Count(len(list[i].Sites), "place")
 	}
 	return list
 }

@@ -100,7 +100,7 @@ func (s subject) harmfulKind(valuable bool) string {
 func (s subject) weighCategory(r *finding.Rank) {
 	switch category.Of(s.Category).Rank {
 	case category.FaultyCheck:
-		r.Add(markedEarlyScore, "the duplicate check itself is at fault")
+		r.Add(markedEarlyScore, "the deduplication check itself is at fault")
 	case category.OftenHarmless:
 		r.Add(weakKindScore, "this category is less often worth acting on")
 	}

@@ -101,7 +101,7 @@ func (d *dialog) run() error {
 		case reasonPrompts[review.ParseAnswer(word)] != "":
 			err = d.answer(i, open, review.ParseAnswer(word))
 		default:
-			d.say("f: it cannot happen, or does no harm. b: it is a bug to repair. a: it is a bug that you live with.")
+			d.say("f: it cannot happen, or does no harm. b: it is a bug to fix. a: it is a bug that you live with.")
 			d.say("Quitting keeps the answers so far.")
 		}
 		if err != nil {

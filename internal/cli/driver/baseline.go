@@ -116,7 +116,7 @@ func (b *baselineRun) write(env Env, old *baseline.File, out *runner.Result) err
 			phrase.Count(len(kept), "finding"), report.Printable(kept[0].Config), b.file)
 	}
 	if n := slicex.Count(out.ForBaseline(), finding.IsWithheld); n > 0 && !b.prune {
-		fmt.Fprintf(env.Stderr, "note: that includes %s, which only -doubtful show reports\n", phrase.Count(n, "doubtful finding"))
+		fmt.Fprintf(env.Stderr, "note: that includes %s, which only -doubtful show reports\n", phrase.Count(n, "low-confidence finding"))
 	}
 	return nil
 }

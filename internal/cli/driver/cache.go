@@ -24,7 +24,7 @@ func (e Env) cacheDir(flag string) (string, error) {
 
 const cacheUsage = `Usage:
   deliverylint cache info     print the directory and size of the cache
-  deliverylint cache clean    remove all entries
+  deliverylint cache clean    empty the cache
 
 The cache holds results, lists of packages and the declarations of dependencies.
 It is in the user's cache directory. Set ` + cache.Variable + ` to an

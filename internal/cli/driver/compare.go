@@ -56,15 +56,15 @@ func stepAfterComparison(opts options, out *deliverylint.Report, advisesUnknown 
 	case slices.ContainsFunc(out.Findings, func(f deliverylint.Finding) bool { return len(f.Accept) == 0 }): // such as one about a comment
 		return "follow the advice under each finding"
 	case len(out.Findings) > 0:
-		return "repair each finding, or accept it with the comment shown under it"
+		return "fix each finding, or suppress the finding with the comment shown under it"
 	case len(out.Errors) > 0:
 		return "correct the problems above, which may hide findings"
 	case unproven >= 0:
-		return "follow \"to do\" under what is not proven; `deliverylint explain -full " + out.Gone[unproven].Rule + "` lists what must hold"
+		return "follow \"to do\" under what is not verified; `deliverylint explain -full " + out.Gone[unproven].Rule + "` lists what must hold"
 	case required >= 0: // a line names all of its findings, so say which one is left
 		f := out.Remaining[required]
 		place := fmt.Sprintf("%s:%d", opts.Paths().Show(f.Pos.Filename), f.Pos.Line)
-		return report.Printable("complete the repair of " + f.Name() + "; `" + opts.Flags().Line(hint.Lint.With("-plan").For(place)) + "` shows how")
+		return report.Printable("complete the fix of " + f.Name() + "; `" + opts.Flags().Line(hint.Lint.With("-plan").For(place)) + "` shows how")
 	case report.CountOpenPlaces(out).NotChecked() > 0 && !opts.unknown && !advisesUnknown:
 		return "add -unknown to see the new code that was not checked"
 	}

@@ -32,8 +32,8 @@ Flags: -C, -tags, -test, -enable, -also, -disable, -doubtful, -config:
        see deliverylint lint -h
 
 A module uses the first file found from its root up to the repository root.
-check prints the code that each entry matches, and the verdicts that it changes.
-For that it analyzes the module once more for each entry.
+check prints the code that each setting matches, and the verdicts that it changes.
+For that it analyzes the module once more for each setting.
 `, settings.FileName)
 }
 

@@ -40,8 +40,7 @@ for them. A notify annotation with a reason overrides the analysis:
 
     //deliverylint:notify the page reloads anyway
 
-The verbs and properties are listed at
-https://github.com/deliverylint/deliverylint/blob/main/docs/linter/advanced.md
+The manual's page "Adding a library" lists the verbs and properties.
 `
 
 // declareOptions are the flags of declare.

@@ -71,9 +71,9 @@ It is not a finding, and fails the run only with -strict.
 // sizePage explains the note about a change of which doubtful findings are shown.
 const sizePage = `deliverylint/size
 
-Says that a change alters which doubtful findings are shown: those that rest on a
+Says that a change alters which low-confidence findings are shown: those that rest on a
 guess from a name, or on a possible callee. It takes the module across the limit
-of 40,000 lines, above which they are withheld, or it edits doubtful or guesses in
+of 40,000 lines, above which they are hidden, or it edits doubtful or guesses in
 the settings. To decide at any size, add one of these to the settings:
 
     doubtful: show

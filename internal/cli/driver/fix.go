@@ -112,14 +112,14 @@ func whyUnchanged(out *deliverylint.Report) string {
 // printRemainingSteps lists what the user has to do after the fixes.
 func printRemainingSteps(w io.Writer, patch *deliverylint.Patch) {
 	if len(patch.Steps) > 0 {
-		fmt.Fprintf(w, "To finish the repair:\n  - %s\n", strings.Join(patch.Steps, "\n  - "))
+		fmt.Fprintf(w, "To finish the fix:\n  - %s\n", strings.Join(patch.Steps, "\n  - "))
 	}
 }
 
 func printUnproven(w io.Writer, paths relpath.Paths, patch *deliverylint.Patch) {
 	for _, u := range patch.Unproven {
 		f := u.Finding
-		fmt.Fprintf(w, "%s:%d:%d: the fix for %s is not proven: %s\n",
+		fmt.Fprintf(w, "%s:%d:%d: the fix for %s is not verified: %s\n",
 			paths.Show(f.Pos.Filename), f.Pos.Line, f.Pos.Column, f.Name(), u.Reason)
 	}
 	for _, alike := range slicex.Group(patch.Unproven, func(u deliverylint.UnprovenFix) obligation.Kind { return kindOfRepair(u.Finding) }) {
@@ -140,11 +140,11 @@ func printFixTotals(w io.Writer, patch *deliverylint.Patch) {
 	case len(patch.Unstarted) > 0:
 		fmt.Fprintf(w, "%s edited in %s\n", phrase.Count(len(patch.Fixed), "finding"), files)
 	case fixed > 0 && unproven > 0:
-		fmt.Fprintf(w, "%s fixed and %d edited but not proven in %s\n", phrase.Count(fixed, "finding"), unproven, files)
+		fmt.Fprintf(w, "%s fixed and %d edited but not verified in %s\n", phrase.Count(fixed, "finding"), unproven, files)
 	case fixed > 0:
 		fmt.Fprintf(w, "%s fixed in %s\n", phrase.Count(fixed, "finding"), files)
 	case unproven > 0:
-		fmt.Fprintf(w, "%s edited but not proven in %s\n", phrase.Count(unproven, "finding"), files)
+		fmt.Fprintf(w, "%s edited but not verified in %s\n", phrase.Count(unproven, "finding"), files)
 	}
 }
 

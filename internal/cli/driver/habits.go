@@ -63,7 +63,7 @@ var habits = []habit{
 	{"per-file-ignores extend-per-file-ignores", "config", "write the patterns under paths.disable in .deliverylint.yml"},
 	{"no-config isolated", "config", "to run without settings, use -config with an empty file"},
 	{"show-settings", "config", "did you mean deliverylint config print?"},
-	{"show-ignored ignore-noqa", "sites", "use -sites, which also lists the places that comments accept"},
+	{"show-ignored ignore-noqa", "sites", "use -sites, which also lists the places that comments suppress"},
 	{"add-noqa", "baseline", "did you mean deliverylint baseline?"},
 	{"issues-exit-code", "exit-zero", "did you mean -exit-zero?"},
 	{"color no-color", "", "set FORCE_COLOR=1 to turn color on, or NO_COLOR=1 to turn it off"},

@@ -16,17 +16,17 @@ apply it twice, or let it overwrite newer state.
 
 Usage:
   deliverylint ./...                   report the findings in this module
-  deliverylint -compare merge-base     report only what this git branch breaks
-  deliverylint -plan FILE:LINE         show how to repair one finding
+  deliverylint -compare merge-base     report only what this git branch adds
+  deliverylint -plan FILE:LINE         show how to fix one finding
   deliverylint -fix ./...              apply the safe fixes (all: -unsafe-fixes)
 
-Each entry of the report shows a bug, its repair, and the line that accepts it.
-To accept one place, put this comment above it:
+Each finding shows a bug, how to fix it, and a line that suppresses it.
+To suppress one finding, put this comment above its line:
   //deliverylint:ignore RULE why it does no harm
 
 More help:
   deliverylint explain RULE            the bug, and the corrected code
-  deliverylint help test               how to show a bug and its repair by a test
+  deliverylint help test               how to reproduce a bug in a test
   deliverylint help agents             the instructions for a coding agent
   deliverylint help lint               all flags
   deliverylint help commands           all commands
@@ -73,7 +73,7 @@ Fixes:
                     the scaffold command first, which the report then shows;
                     without -fix: attach them to a sarif or rdjson report
   -diff             with -fix: print a patch instead of changing files
-  -plan             print how to repair each finding
+  -plan             print how to fix each finding
 
 Packages:
   -C dir            change to dir first; printed paths are relative to it
@@ -88,7 +88,7 @@ Coverage (a site is a place that a rule checks):
   -unknown          list the places that the summary counts as not checked, and
                     what to do; with -full, -strict, -enable or -also, list
                     each unknown site
-  -strict           exit with 1 if a site is unknown, a repair is not proven,
+  -strict           exit with 1 if a site is unknown, a fix is not verified,
                     or a changed file is not compared
 
 Running:
@@ -99,7 +99,7 @@ Output:
   -o format=file    write a report to file, or - for standard output; repeatable
   -f format         short for -o format=- (default text); the formats are
       %s
-  -full             print every finding in full, not one for each entry
+  -full             print every finding in full, not one for each group
   -c n              lines of source context; -1 prints one line per finding
   -q                print no summary, warnings or log of progress
   -version          print the version
@@ -116,9 +116,9 @@ Rarely needed:
                     the categories that are off by default; the word all stands
                     for every rule
   -tier tier        lowest severity to report: error or warning (the default)
-  -doubtful mode    show or withhold the findings that rest on a guess or a
-                    possible callee; auto, the default, withholds them in a
-                    module of over 40,000 lines
+  -doubtful mode    show or withhold low-confidence findings, which rest on a
+                    name or a possible callee; auto, the default, hides them
+                    in a module of over 40,000 lines
   -sites            list every site with its verdict: safe, unsafe or unknown
   -stats            print counts, timings and the limits reached
   -cache on|off     reuse the results of earlier runs (default on)

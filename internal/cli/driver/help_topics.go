@@ -81,17 +81,17 @@ If the program also consumes what it publishes, list that topic in StopAt.
 Calls to a stubbed API are compared too, and get 503, 429 and lost responses.
 
 Then:
-  1. Before the repair, run DELIVERYTEST_RECORD=1 go test -run NAME. That writes
+  1. Before the fix, run DELIVERYTEST_RECORD=1 go test -run NAME. That writes
      the final state of the fault-free run to a golden file in
      testdata/deliverytest. Read the file, and commit it.
   2. See the test fail for the fault of the finding. Each failure prints the
      trace of one scenario, and the command that repeats that scenario.
-  3. Repair the code, and see the test pass without recording. New tables and
+  3. Fix the code, and see the test pass without recording. New tables and
      columns do not count. Record again only for a difference that you intend,
      such as rows in an outbox that the old code had already.
 
-A failure also prints the call of Accept that tolerates it, for a reason that
-you give. List what does not matter, such as a count of attempts, in Ignore. A
+A failure also prints a call of Accept. If the wrong result is intended, paste
+it with your reason. List harmless data, such as attempt counts, in Ignore. A
 pass covers only the messages that you send, mostly with one fault in each
 scenario. The test compares every stored row, the headers that fault-free runs
 agree on, and the order of events with the same key.

@@ -69,9 +69,9 @@ func printNextStep(w io.Writer, opts options, out *deliverylint.Report) {
 		opts.sayWithCode(w, "next: to leave these findings for later, and fail only for those that a branch adds, run",
 			opts.command(hint.Lint, "-compare", "merge-base"))
 	case opts.plan && onlyManual:
-		opts.say(w, "next: repair each finding, and run the check in its plan")
+		opts.say(w, "next: fix each finding, and run the check in its plan")
 	case opts.hasLeftOutFix && opts.unsafeFixes && repairs.safe+repairs.unsafe > 0:
-		opts.say(w, "next: a fix was left out for the reason above; resolve that and run again, or run with -plan to repair it by hand")
+		opts.say(w, "next: a fix was left out for the reason above; resolve that and run again, or run with -plan to fix it by hand")
 	case repairs.safe > 0 && opts.diff:
 		opts.say(w, "next: run without -diff to fix "+phrase.Count(repairs.safe, "finding"))
 	case repairs.safe > 0:
@@ -81,9 +81,9 @@ func printNextStep(w io.Writer, opts options, out *deliverylint.Report) {
 	case repairs.enabled > 0 && !opts.diff && opts.context >= 0: // otherwise the report does not show those steps
 		opts.say(w, `next: follow the steps under "to enable a fix" for `+phrase.Count(repairs.enabled, "finding"))
 	case repairs.manual > 0 && opts.diff: // -plan excludes -diff
-		opts.say(w, "next: run with -plan in place of -fix -diff to see how to repair "+phrase.Count(repairs.manual, "finding"))
+		opts.say(w, "next: run with -plan in place of -fix -diff to see how to fix "+phrase.Count(repairs.manual, "finding"))
 	case repairs.manual > 0 && !opts.plan:
-		opts.say(w, "next: run with -plan to see how to repair "+phrase.Count(repairs.manual, "finding"))
+		opts.say(w, "next: run with -plan to see how to fix "+phrase.Count(repairs.manual, "finding"))
 	case len(out.Findings) > 0:
 		opts.say(w, "next: follow the advice under each finding")
 	}

@@ -54,7 +54,7 @@ func ruleTable() []report.Rule {
 		Name: finding.DirectiveName, Tier: deliverylint.TierWarning, Summary: "A comment that is meant to silence a rule is wrong.",
 		Text: directivePage, Markdown: directivePage,
 	}, report.Rule{
-		Name: finding.BaselineName, Tier: deliverylint.TierWarning, Summary: "Nothing is found any more of an entry of the baseline.",
+		Name: finding.BaselineName, Tier: deliverylint.TierWarning, Summary: "The finding of a baseline entry no longer exists.",
 		Text: baselinePage, Markdown: baselinePage,
 	})
 }

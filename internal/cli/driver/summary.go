@@ -244,7 +244,7 @@ func describeOpen(places report.OpenPlaces) string {
 	}
 	add(places.NotChecked(), notChecked)
 	add(places[report.InFinding], "already shown in a finding")
-	add(places[report.InWithheld], "with a withheld finding")
+	add(places[report.InWithheld], "with a hidden finding")
 	add(places[report.Unreached], "that no main reaches")
 	add(places[report.OnRequest], "reported only on request")
 	add(places[report.AssumedHarmless], "assumed harmless")

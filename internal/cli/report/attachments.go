@@ -145,7 +145,7 @@ func cautionsOf(patch *edit.Plan) (text string) {
 		return ""
 	}
 	for _, u := range patch.Unproven {
-		text += "\n\nThe fix for " + u.Finding.Name() + " is not proven: " + Printable(u.Why) + "."
+		text += "\n\nThe fix for " + u.Finding.Name() + " is not verified: " + Printable(u.Why) + "."
 	}
 	for _, f := range patch.Hidden {
 		text += "\n\nThe fix hides " + f.Name() + " in " + Printable(f.Function) + " without fixing it, so check that by hand."

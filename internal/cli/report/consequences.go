@@ -45,7 +45,7 @@ func (t textWriter) writeByLine(w io.Writer, r *deliverylint.Report) (notes []de
 		e.addAcceptance(true)
 		for i := 1; i < len(list); i++ {
 			e.f = &list[i]
-			e.add("also", fmt.Sprintf("%s: %s (%s); to repair it, %s", e.f.Tier, e.f.Message, e.f.Name(), repair(e.f)))
+			e.add("also", fmt.Sprintf("%s: %s (%s); to fix it, %s", e.f.Tier, e.f.Message, e.f.Name(), repair(e.f)))
 			if !slices.ContainsFunc(list[:i], func(f deliverylint.Finding) bool { return f.Name() == e.f.Name() }) {
 				e.addAcceptance(false)
 			}

@@ -167,7 +167,7 @@ func DescribeWithheld(r *deliverylint.Report) string {
 // CountWithheld says how many findings are withheld, and why. It starts with the number of their
 // entries if that is lower, since it is the number of decisions that they need.
 func CountWithheld(findings, entries int, isBySize bool) string {
-	text := phrase.Count(findings, "doubtful finding") + " withheld"
+	text := phrase.Count(findings, "low-confidence finding") + " hidden"
 	if 0 < entries && entries < findings {
 		text = CountEntries(entries) + " with " + text
 	}
@@ -180,7 +180,7 @@ func CountWithheld(findings, entries int, isBySize bool) string {
 // CountEntries returns n with the noun for the entries of a report.
 func CountEntries(n int) string {
 	if n == 1 {
-		return "1 entry"
+		return "1 group"
 	}
-	return fmt.Sprintf("%d entries", n)
+	return fmt.Sprintf("%d groups", n)
 }

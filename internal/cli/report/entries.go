@@ -26,7 +26,7 @@ const (
 	// maxPlaces and maxConsumers bound the lists in an entry.
 	maxPlaces    = 5
 	maxConsumers = 2
-	// indent is that of the lines which continue a paragraph such as "  accept: ...".
+	// indent is that of the lines which continue a paragraph such as "  suppress: ...".
 	indent = "          "
 )
 
@@ -123,7 +123,7 @@ func (t textWriter) newEntry(f *deliverylint.Finding) *entry {
 
 func (e *entry) String() string { return strings.Join(e.lines, "\n") + "\n" }
 
-// add appends a paragraph with a label, such as "repair".
+// add appends a paragraph with a label, such as "fix".
 func (e *entry) add(label, text string) {
 	e.lines = append(e.lines, Wrap(Printable(text), "  "+label+": ", indent, e.opts.width())...)
 }
@@ -229,12 +229,12 @@ var closureTitle = regexp.MustCompile(`^func at line \d+ in `)
 func (e *entry) addOthers(group []deliverylint.Finding) {
 	for i, list := range slicex.Group(group, func(f deliverylint.Finding) string { return f.Rule }) {
 		if f := &list[0]; i > 0 {
-			e.add("also", fmt.Sprintf("%s: %s (%s); to repair it, %s", e.line(f.Pos), f.Message, f.Name(), repair(f)))
+			e.add("also", fmt.Sprintf("%s: %s (%s); to fix it, %s", e.line(f.Pos), f.Message, f.Name(), repair(f)))
 		}
 		for _, alike := range slicex.Group(list[1:], func(f deliverylint.Finding) string { return f.Category }) {
 			text := e.placeList(slicex.Map(alike, func(f deliverylint.Finding) token.Position { return f.Pos }))
 			if len(e.f.Accept) > 0 && len(e.f.Accept[0].Places) >= len(group) { // a comment for each
-				text = phrase.Count(len(alike), "more place") + ", listed under accept"
+				text = phrase.Count(len(alike), "more place") + ", listed under suppress"
 			}
 			if alike[0].Category != list[0].Category { // the message above is not true of these
 				text += " (as " + alike[0].Name() + ")"
@@ -267,7 +267,7 @@ func (e *entry) addAcceptance(withWider bool) {
 		e.lines = append(e.lines, indent+Printable(a.Text)) // not wrapped, so that it can be copied
 	}
 	if len(e.f.Accept) > 0 {
-		show("accept", e.f.Accept[0])
+		show("suppress", e.f.Accept[0])
 	}
 	if len(e.f.Accept) > 1 && withWider {
 		show("or", e.f.Accept[1])

@@ -48,12 +48,12 @@ func TestEntries(t *testing.T) {
 		order, absent []string
 	}{
 		"default": {Options{}, []string{
-			"pay.go:4:2: warning", "repair: use an outbox (steps: deliverylint -plan svc/order/pay.go:4)",
-			"accept: if it may be lost (2 findings), put this above svc/bus.go:3:\n          //deliverylint:notify REASON\n",
+			"pay.go:4:2: warning", "fix: use an outbox (steps: deliverylint -plan svc/order/pay.go:4)",
+			"suppress: if it may be lost (2 findings), put this above svc/bus.go:3:\n          //deliverylint:notify REASON\n",
 			"pay.go:3:2: warning", "also at: svc/order/pay.go:2\n", "pay.go:1:2: warning",
 		}, []string{"an obstacle", "example.com", "pay.go:5:2", "no consumer"}},
 		"full":  {Options{Full: true}, []string{":4:2: warning", ":3:2: warning", ":2:2: warning", ":1:2: warning", ":5:2: warning"}, []string{"an obstacle"}},
-		"plans": {Options{Plans: true}, []string{":4:2: warning", "repair: use an outbox\n", "no automatic fix: an obstacle", ":5:2: warning"}, []string{"(steps:"}},
+		"plans": {Options{Plans: true}, []string{":4:2: warning", "fix: use an outbox\n", "no automatic fix: an obstacle", ":5:2: warning"}, []string{"(steps:"}},
 		"lines": {Options{Context: -1}, []string{":1:2: s.", ":2:2: s.", ":3:2: s.", ":4:2: s.", ":5:2: s."}, []string{"\n ", "…"}},
 	} {
 		out := render(t, "text", test.opts, list...)
@@ -106,8 +106,8 @@ func TestFamily(t *testing.T) {
 	out := render(t, "text", Options{}, list...)
 	family, _, _ := strings.Cut(out, "pay.go:2:2: warning")
 	for part, want := range map[string]int{
-		": warning": 2, "  accept: ": 2, "s.save writes": 1, "  repair: use an outbox": 1,
-		"  repair: as above (steps: deliverylint -plan svc/order/pay.go:3)":       1,
+		": warning": 2, "  suppress: ": 2, "s.save writes": 1, "  fix: use an outbox": 1,
+		"  fix: as above (steps: deliverylint -plan svc/order/pay.go:3)":          1,
 		"  or: if all may be lost (2 findings), add this to .deliverylint.yml:\n": 1,
 	} {
 		if got := strings.Count(family, part); got != want {
@@ -203,7 +203,7 @@ func TestFirstFixesAreShownUnwrapped(t *testing.T) {
 		opts Options
 		want int
 	}{{Options{}, 3}, {Options{Compared: true}, 3}, {Options{Full: true}, 5}} {
-		if out := render(t, "text", test.opts, list...); strings.Count(out, code) != test.want || strings.Count(out, "(fix: ") != 5 {
+		if out := render(t, "text", test.opts, list...); strings.Count(out, code) != test.want || strings.Count(out, "(apply: ") != 5 {
 			t.Errorf("want %d diffs and 5 commands in:\n%s", test.want, out)
 		}
 	}

@@ -137,7 +137,7 @@ func (g githubWriter) annotate(f *deliverylint.Finding) annotation {
 	t := textWriter{Options{Paths: g.opts.Repo}}
 	stakes := slices.Concat(t.receivers(f), redelivery(f))
 	if g.opts.Compared && len(f.Accept) > 0 {
-		stakes = append(stakes, "accept: "+t.instruction(f.Accept[0])+" "+f.Accept[0].Text)
+		stakes = append(stakes, "suppress: "+t.instruction(f.Accept[0])+" "+f.Accept[0].Text)
 	}
 	return annotation{
 		level: f.Tier, file: g.opts.Repo.Show(f.Pos.Filename),
@@ -202,7 +202,7 @@ func shared(g deliverylint.Group) string {
 	case deliverylint.GroupColumn, deliverylint.GroupTable:
 		return "about " + g.Subject
 	case deliverylint.GroupRepair:
-		return "with the same repair"
+		return "with the same fix"
 	}
 	return "in " + strings.TrimSuffix(finding.ShortSymbol(g.Subject), ".")
 }

@@ -45,7 +45,7 @@ func remarks(r *deliverylint.Report) []remark {
 			continue
 		}
 		list = append(list, remark{
-			pos: f.Pos, label: "still reported", message: f.Message + "; a repair must ensure that " + f.Obligation, rule: f.Name(),
+			pos: f.Pos, label: "still reported", message: f.Message + "; a fix must ensure that " + f.Obligation, rule: f.Name(),
 			urgent: isRequired,
 		})
 	}
@@ -87,17 +87,27 @@ func (t textWriter) writeRemarks(w io.Writer, list []remark) {
 	}
 }
 
+// A jsonGone is a finding that only the base commit has. Its position is in the base commit.
 type jsonGone struct {
+	// The rule and its category, such as `publishoutsidetx/after-commit`.
 	Rule string `json:"rule"`
 	jsonLine
-	Function    string                  `json:"function"`
-	Message     string                  `json:"message"`
-	Fingerprint string                  `json:"fingerprint"`
-	Status      deliverylint.GoneStatus `json:"status"`
-	Reason      string                  `json:"reason"`
-	Site        jsonLine                `json:"site,omitzero"`
-	Obligation  string                  `json:"obligation,omitempty"`
-	Next        string                  `json:"next,omitempty"`
+	// The function that contains the place.
+	Function string `json:"function"`
+	// The old finding's message.
+	Message string `json:"message"`
+	// The old finding's fingerprint.
+	Fingerprint string `json:"fingerprint"`
+	// Why the finding is gone: `repaired`, `removed`, `suppressed` or `not-proven`.
+	Status deliverylint.GoneStatus `json:"status"`
+	// The evidence for the status.
+	Reason string `json:"reason"`
+	// Where the code is now.
+	Site jsonLine `json:"site,omitzero"`
+	// The requirement that the fix was not shown to meet.
+	Obligation string `json:"obligation,omitempty"`
+	// For `not-proven`: what to do.
+	Next string `json:"next,omitempty"`
 }
 
 func (j jsonWriter) gone(g deliverylint.GoneFinding) jsonGone {
@@ -107,13 +117,19 @@ func (j jsonWriter) gone(g deliverylint.GoneFinding) jsonGone {
 	}
 }
 
+// A jsonRemaining is an old finding that is still reported after an edit.
 type jsonRemaining struct {
+	// The rule and its category, such as `publishoutsidetx/after-commit`.
 	Rule string `json:"rule"`
 	jsonLine
-	Function    string `json:"function"`
-	Message     string `json:"message"`
+	// The function that contains the place.
+	Function string `json:"function"`
+	// The finding's message.
+	Message string `json:"message"`
+	// The finding's fingerprint in the base commit.
 	Fingerprint string `json:"fingerprint"`
-	Obligation  string `json:"obligation"`
+	// What a fix must still achieve.
+	Obligation string `json:"obligation"`
 }
 
 func (j jsonWriter) remaining(f deliverylint.RemainingFinding) jsonRemaining {

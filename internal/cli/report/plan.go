@@ -17,7 +17,7 @@ import (
 // addPlan adds the plan of the entry's finding.
 func (e *entry) addPlan() {
 	f := e.f
-	e.add("repair", repairByHand(f))
+	e.add("fix", repairByHand(f))
 	if fix := preferredFix(f); fix != nil {
 		label := "fix"
 		if fix.Applicability != deliverylint.ApplicabilitySafe {
@@ -55,7 +55,7 @@ func (t textWriter) planLines(f *deliverylint.Finding, printed *printedAdvice) [
 	if len(f.Plan.Automatic) > 0 && len(f.Fixes) == 0 {
 		lines = append([]string{"  to enable a fix:"}, t.stepLines(t.opts.withSettingsFile(f.Plan.Automatic, f))...)
 	}
-	lines = append(lines, "  to repair it by hand:")
+	lines = append(lines, "  to fix it by hand:")
 	steps := f.Plan.Steps
 	if len(steps) > 1 && !steps[0].Pos.IsValid() && steps[1].Pos.IsValid() { // the test precedes the places
 		lines, steps = append(lines, t.partLines(steps[0])...), steps[1:]
@@ -187,17 +187,26 @@ func (t textWriter) codeLines(code, indent string) (lines []string) {
 	return lines
 }
 
+// A jsonPlan describes how to fix a finding by hand.
 type jsonPlan struct {
-	Steps     []jsonPlanStep `json:"steps"`
-	Cautions  []string       `json:"cautions,omitempty"`
+	// The test to write, the places to change, the requirements, an example and the final check.
+	Steps []jsonPlanStep `json:"steps"`
+	// What to be careful about.
+	Cautions []string `json:"cautions,omitempty"`
+	// The steps that would lead to an automatic fix.
 	Automatic []jsonPlanStep `json:"automatic,omitempty"`
-	Command   string         `json:"command"`
-	Expect    string         `json:"expect"`
+	// The command that checks the fix. Run it in the directory of the finding's module.
+	Command string `json:"command"`
+	// What the command prints if the fix is right.
+	Expect string `json:"expect"`
 }
 
+// A jsonPlanStep is one step of a plan.
 type jsonPlanStep struct {
 	jsonLine
+	// What to do.
 	Text string `json:"text"`
+	// An example or a command.
 	Code string `json:"code,omitempty"`
 }
 

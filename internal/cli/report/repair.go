@@ -14,8 +14,8 @@ import (
 // This file writes the part of an entry that says how to repair it. An entry of the text format shows
 // the first finding of a group. Its repair ends with a command that names findings of that group:
 //
-//	repair: ... (fix: deliverylint -fix orders.go:42)      if the finding has a fix
-//	repair: ... (steps: deliverylint -plan orders.go:42)   if it has none
+//	fix: ... (apply: deliverylint -fix orders.go:42)    if the finding has a fix
+//	fix: ... (steps: deliverylint -plan orders.go:42)   if it has none
 
 // preferredFix returns the fix that -fix would choose: the first safe one, or else the first, or nil.
 func preferredFix(f *deliverylint.Finding) *deliverylint.Fix {
@@ -44,7 +44,7 @@ func repairByHand(f *deliverylint.Finding) string {
 func (e *entry) addRepair(group []deliverylint.Finding) {
 	switch f := e.f; {
 	case f.Name() == finding.BaselineName: // its advice is a command, which could not be pasted if it were wrapped
-		e.lines = append(e.lines, "  repair: "+Printable(f.Advice))
+		e.lines = append(e.lines, "  fix: "+Printable(f.Advice))
 	case e.opts.Plans:
 		e.addPlan()
 	case preferredFix(f) != nil:
@@ -54,7 +54,7 @@ func (e *entry) addRepair(group []deliverylint.Finding) {
 			e.addFixSetting(group, "to enable a fix without a migration")
 		}
 	case f.Rule == finding.DirectiveRule, f.Category == finding.RemovedCategory: // these have no plan
-		e.add("repair", repair(f))
+		e.add("fix", repair(f))
 	default:
 		e.addRepairLine("(steps: " + e.command(e.arguments(group[:1]), "-plan") + ")")
 		if f.FixSetting != nil {
@@ -73,7 +73,7 @@ func (e *entry) addFixCommand(group []deliverylint.Finding) {
 		fix := preferredFix(&f)
 		return fix == nil || f.Rule != e.f.Rule || fix.Applicability != shown.Applicability
 	})
-	e.addRepairLine("(fix: " + e.fixCommand(shown, alike...) + ")")
+	e.addRepairLine("(apply: " + e.fixCommand(shown, alike...) + ")")
 
 	scope := describeFixScope(len(alike), len(group), neededIDs(alike))
 	if scope == "" {
@@ -152,9 +152,9 @@ func (e *entry) addContinuation(text string) {
 // addRepairLine adds the repair and a command, which stays on one line so that it can be copied.
 func (e *entry) addRepairLine(command string) {
 	if e.repeatsRepair {
-		e.add("repair", "as above")
+		e.add("fix", "as above")
 	} else {
-		e.add("repair", repair(e.f))
+		e.add("fix", repair(e.f))
 	}
 	e.appendCommand(command)
 }

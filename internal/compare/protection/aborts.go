@@ -144,7 +144,7 @@ func mayTolerateError(commit ir.Call) bool {
 func (s *Step) onlyAborts() Loss {
 	l := Loss{Rule: rulename.EarlyAck, Before: fmt.Sprintf("a failure of %s ended the work", s), After: "only the commit fails"}
 	if s.SendsInVain {
-		l.Harm = "undone work is announced"
+		l.Harm = "an event is published for undone work"
 	} else {
 		l.Harm, l.IsNote = "a client-side error is missed", true
 	}

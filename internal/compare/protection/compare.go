@@ -72,8 +72,8 @@ func (l Loss) Overwrites() bool {
 const (
 	harmLost       = "a crash or failure loses the event"
 	harmRepeated   = "a duplicate is applied again"
-	harmNewest     = "a late message looks new"
-	harmLateStep   = "a late message can do that too"
+	harmNewest     = "an out-of-order message looks new"
+	harmLateStep   = "an out-of-order message can do that too"
 	harmOverwrites = "a late change overwrites newer state"
 )
 

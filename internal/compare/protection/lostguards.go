@@ -56,7 +56,7 @@ func (c *comparison) compareGuards(was, is *Step) {
 			IsNote: !is.requires(g, -g.Requires) && isDispensable(g, was, is),
 		}
 		if w != reversed && is.Deepest > was.Deepest { // the test may have moved below the helpers that are searched
-			l.After, l.IsNote = "that is not proven", true
+			l.After, l.IsNote = "that is not verified", true
 		}
 		switch {
 		case g.Column == "":

@@ -52,7 +52,7 @@ func (c *comparison) compareTransaction(was, is *Step) {
 			l.IsNote = true
 		}
 		if is.Place == paths.Undecided {
-			l.After, l.IsNote = "that is not proven", true
+			l.After, l.IsNote = "that is not verified", true
 		}
 		c.report(is, l)
 	}

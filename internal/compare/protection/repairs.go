@@ -289,7 +289,7 @@ func UnversionedEnd(flows []Flow, pos token.Position) string {
 		for _, s := range l.flow.Steps {
 			isRival := s.Handled && s.Target == l.step.Target && slices.ContainsFunc(s.Sets, isShared)
 			if isRival && !s.sets(version) && heuristic.FinalState.Find(s.Stored...).OK() {
-				return fmt.Sprintf("another update of %s does not advance %s, so a late message still undoes it", s.Target, version)
+				return fmt.Sprintf("another update of %s does not advance %s, so an out-of-order message still undoes it", s.Target, version)
 			}
 		}
 	}

@@ -66,7 +66,7 @@ func (r Retry) Harm(isUnguarded func(path []Call) bool) (why, remedy string) {
 			// An external call is in Redone only if effectunkeyed has found it unprotected.
 			if done.Role == work || isUnguarded(l.flow.callsOf(done)) {
 				return fmt.Sprintf("a failure of %s now keeps the message, but the next attempt repeats %s, "+
-					"which is not shown to be safe to repeat", l.step, done), "make " + done.String() + " safe to repeat"
+					"which is not shown to be idempotent", l.step, done), "make " + done.String() + " idempotent"
 			}
 		}
 	}

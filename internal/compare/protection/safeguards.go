@@ -52,7 +52,7 @@ var kinds = [...]struct {
 	anOutbox:        {"an outbox", []string{rulename.PublishOutsideTx}, []string{rulename.PublishOutsideTx}},
 	anInbox:         {"an inbox", duplicateRules, duplicateRules},
 	aClaim:          {"a claim of a key", duplicateRules, duplicateRules},
-	aDuplicateCheck: {"a duplicate check", duplicateRules, guardRules},
+	aDuplicateCheck: {"a deduplication check", duplicateRules, guardRules},
 	aVersionGuard:   {"a version guard", []string{rulename.AssignState}, guardRules},
 	aStatusGuard:    {"a status guard", []string{rulename.AssignState, rulename.CheckThenAct}, guardRules},
 	anotherGuard:    {"a guard", []string{rulename.AssignState, rulename.CheckThenAct}, guardRules},

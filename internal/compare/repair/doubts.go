@@ -206,7 +206,7 @@ func (r *repair) separateMark() doubt {
 func (r *repair) flawedGuard() doubt {
 	for _, pos := range r.Places {
 		if d := r.unheededGuard(pos); d.Why != "" {
-			d.Remedy = "skip that call for a refused message, or accept it with the comment"
+			d.Remedy = "skip that call for a refused message, or suppress the finding with the comment"
 			return d
 		}
 		if d := r.flawOfGuardAt(pos); d.Why != "" {
@@ -231,7 +231,7 @@ func (r *repair) flawOfGuardAt(pos token.Position) doubt {
 			return doubt{Why: why, Remedy: "store the message's version or time in that update too"}
 		}
 		if why := protection.RetriedRejection(flows, pos); why != "" {
-			return doubt{Why: why, Remedy: "acknowledge a late message, and tell it from a missing row by a query"}
+			return doubt{Why: why, Remedy: "acknowledge an out-of-order message, and tell it from a missing row by a query"}
 		}
 	}
 	if why := protection.DroppedInsert(r.Base.Flows, flows, r.finding.Pos, pos); why != "" {

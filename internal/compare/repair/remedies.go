@@ -35,9 +35,9 @@ func (r *repair) nextStep(test string) string {
 func (r *repair) change() string {
 	switch others := r.blockingFindings(); {
 	case len(others) == 1:
-		return "first repair the other finding that blocks this one, " + others[0]
+		return "first fix the other finding that blocks this one, " + others[0]
 	case len(others) > 1:
-		return "first repair the other findings that block this one, " + strings.Join(others, " and ")
+		return "first fix the other findings that block this one, " + strings.Join(others, " and ")
 	case r.remedy != "":
 		return r.remedy
 	}
@@ -120,6 +120,6 @@ var remedies = map[verdict.Code]string{
 
 const (
 	startRelay     = "start the relay in a program of the module, and keep it running until that program ends"
-	handleIfNeeded = "if the message needs that step, return its error and make the work before it safe to repeat, but leave an optional step, such as a write to a cache, as it is"
+	handleIfNeeded = "if the message needs that step, return its error and make the work before it idempotent, but leave an optional step, such as a write to a cache, as it is"
 	guardInWrite   = "put the test into the write itself, as a unique key from the message or a condition on the version or status that it sets"
 )

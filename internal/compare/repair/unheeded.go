@@ -40,7 +40,7 @@ func (r *repair) acceptedWork() (clauses []string) {
 	for _, pos := range r.Places {
 		for _, work := range r.workToSkip(pos) {
 			if slices.ContainsFunc(work.OwnPath, r.hasComment) {
-				clauses = slicex.AppendNew(clauses, "a comment accepts that "+work.Description)
+				clauses = slicex.AppendNew(clauses, "a comment suppresses the finding that "+work.Description)
 			}
 		}
 	}

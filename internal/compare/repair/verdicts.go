@@ -134,14 +134,14 @@ func fateWithoutSuccessor(p match.Pairing, old *match.Site, remains bool) Fate {
 	case old.Site.Line > 0 && accepted >= 0:
 		return fateAt(p.Now[accepted], true)
 	case remains && old.Kind == verdict.Ack && len(otherLosses) > 0:
-		return Fate{Status: NotProven, Evidence: "it is no longer reported, but the consumer cannot be shown to be safe while " + otherLosses[0].Callee + " has a finding, even an accepted one", Function: newWriter}.
-			blockedBy(otherLosses...).toDo("repair the accepted finding at " + otherLosses[0].Callee + " too")
+		return Fate{Status: NotProven, Evidence: "it is no longer reported, but the consumer cannot be shown to be safe while " + otherLosses[0].Callee + " has a finding, even a suppressed one", Function: newWriter}.
+			blockedBy(otherLosses...).toDo("fix the suppressed finding at " + otherLosses[0].Callee + " too")
 	case old.Kind == verdict.Producer && len(producerDoubts) > 0:
 		return stillUnconfirmed(producerDoubts[0])
 	case remains && old.Other == nil && !p.HasSibling(old):
-		return Fate{Status: NotProven, Evidence: "it is no longer reported, but no rule decides the new form of its code, so it needs a review: a wrong repair would get this answer too", Function: newWriter, needsReview: true}
+		return Fate{Status: NotProven, Evidence: "it is no longer reported, but no rule decides the new form of its code, so it needs a review: a wrong fix would get this answer too", Function: newWriter, needsReview: true}
 	case old.Rule == rulename.CheckThenAct && p.KeepsWrite(old): // a repair often deletes the check or its mark
-		return Fate{Status: NotProven, Evidence: "the check has changed and a write remains, but nothing shows that this repairs it"}
+		return Fate{Status: NotProven, Evidence: "the check has changed and a write remains, but nothing shows that this fixes it"}
 	case (remains || old.Kind == verdict.Publish) && old.IsUntouched(): // a sibling does the same work, or a declaration hides this call
 		return Fate{Status: NotProven, Evidence: "it is no longer reported, but no rule gives a verdict on the unchanged " + old.Callee, needsReview: true}
 	case old.Kind == verdict.Publish && writer != "" && !p.Work.GainWork(): // nothing is meant to replace it
@@ -150,7 +150,7 @@ func fateWithoutSuccessor(p match.Pairing, old *match.Site, remains bool) Fate {
 		return Fate{Status: NotProven, Evidence: old.Callee + " is gone and the write remains, but nothing shows that its event is sent", Function: cmp.Or(newWriter, writer)}.
 			toDo("store the event in the transaction of the write, in a table whose rows a relay of this module selects, sends and marks")
 	case old.Kind == verdict.Write && moved >= 0:
-		return withEvidence(p.Now[moved], NotProven, "the write may have moved here, but nothing shows that this repairs it")
+		return withEvidence(p.Now[moved], NotProven, "the write may have moved here, but nothing shows that this fixes it")
 	case newWriter != "":
 		return Fate{Status: NotProven, Evidence: "the write may have moved to " + path.Base(ir.DeclaredName(newWriter)), Function: newWriter}
 	case old.Kind == verdict.Publish, len(old.Footprint.Operations) == 0:
@@ -175,9 +175,9 @@ func stillUnconfirmed(s *match.Site) Fate {
 func fateAt(now *match.Site, remains bool) Fate {
 	switch {
 	case now.ReportedAs != "":
-		return withEvidence(now, NotProven, "the fault remains, and is now reported as "+now.ReportedAs).toDo("repair that finding, which settles this one too")
+		return withEvidence(now, NotProven, "the fault remains, and is now reported as "+now.ReportedAs).toDo("fix that finding, which settles this one too")
 	case now.Suppressed:
-		return withEvidence(now, Suppressed, "it is accepted, not repaired")
+		return withEvidence(now, Suppressed, "it is suppressed, not repaired")
 	case now.Verdict == verdict.Unsafe:
 		return withEvidence(now, NotProven, "the code is now reported as "+now.Rule+"/"+now.Category).blockedBy(now).toDo(remedyOf(now.Result))
 	case now.Reasons[0].Code == verdict.Unreachable:

@@ -99,12 +99,12 @@ func checkAbsolute(relativeColumn string) error {
 	if relativeColumn == facts.UnnamedColumn {
 		column = "a column"
 	}
-	return errors.New("the new value of " + column + " depends on the stored one, so a guard that skips a late message would lose its change")
+	return errors.New("the new value of " + column + " depends on the stored one, so a guard that skips an out-of-order message would lose its change")
 }
 
 var (
 	errShared  = errors.New("the fix cannot show that only handlers run this write, and a guard would block other code too")
-	errCounted = errors.New("the code counts the changed rows, and the fix cannot tell a late message from a missing row")
+	errCounted = errors.New("the code counts the changed rows, and the fix cannot tell an out-of-order message from a missing row")
 )
 
 // condition returns a test of a stored column, which also admits NULL unless the schema rules that out.

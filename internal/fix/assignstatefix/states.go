@@ -62,7 +62,7 @@ func (w *write) rules() (rules []rule, err error) {
 		}
 	}
 	if other := w.OtherColumn(); other != "" && !w.isObsoleteFailure(rules) {
-		return nil, errors.New("the write also sets " + other + ", which a late message may still have to store")
+		return nil, errors.New("the write also sets " + other + ", which an out-of-order message may still have to store")
 	}
 	// Other callers are no obstacle if the guard never stops them from changing the state.
 	states, ok := w.StatesOfOtherCallers()
@@ -105,7 +105,7 @@ func (w *write) guardStates() []finding.Fix {
 	if !w.leavesStatesUnordered() {
 		return w.compareStates()
 	}
-	reason := "the settings name only the final states of " + heuristic.Unqualified(w.Column) + ", and a late message could still replace any other state"
+	reason := "the settings name only the final states of " + heuristic.Unqualified(w.Column) + ", and an out-of-order message could still replace any other state"
 	return append(w.proposeStates(reason), fix.Decline(reason)...) // the dry run of a proposal may meet a greater obstacle
 }
 

@@ -30,7 +30,7 @@ func heedClaim(p *fix.Package, f *finding.Finding) ([]finding.Fix, error) {
 	case f.Category != category.ClaimIgnored, f.Check != nil, s == nil:
 		return nil, errNoForm
 	case f.Flow[0].Pos != f.Pos:
-		return nil, errors.New("the repair needs a unique key, which the fix does not add")
+		return nil, errors.New("this needs a unique key, which the automatic fix does not add")
 	}
 	insert, keys := insertOf(s)
 	tx := facts.OpenTx(s)

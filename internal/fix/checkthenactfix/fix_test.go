@@ -148,8 +148,8 @@ func Handle(e Event) error {
 		{"deferred record", check + "defer func() {\n" + `db.Exec("` + insert + `", e.EventID)` + "\n}()\n" + begin + txWork + commit, "no: a deferred call records"},
 		{"claim in a branch", "var res sql.Result\nvar err error\nif e.Kind == \"x\" {\n" + `res, err = db.Exec("` + insert + `", e.EventID)` + "\n} else {\nreturn nil\n}\n" +
 			"if err != nil {\nreturn err\n}\nif n, _ := res.RowsAffected(); n == 0 {\nreturn nil\n}\n" + work, "no: "},
-		{"optional check", "if e.EventID != \"\" {\n" + check + "}\n" + work + record, "no: the row that the duplicate check looks for"},
-		{"narrower check", with(check, "$1", "$1 AND NOT revoked") + work + record, "no: the row that the duplicate check looks for"},
+		{"optional check", "if e.EventID != \"\" {\n" + check + "}\n" + work + record, "no: the row that the deduplication check looks for"},
+		{"narrower check", with(check, "$1", "$1 AND NOT revoked") + work + record, "no: the row that the deduplication check looks for"},
 		{"other key", check + work + exec("db", insert, "e.EventID[:8]"), "no: another key"},
 		{"optional record with data", check + work + `db.Exec("INSERT INTO processed (event_id, kind) VALUES ($1, $2)", e.EventID, e.Kind)` + "\n", "no: refuses the data"},
 		{"optional record with a short key", with(check+work+`db.Exec("`+insert+`", e.EventID)`+"\n", "processed", "processed_short"), "no: refuses the data"},

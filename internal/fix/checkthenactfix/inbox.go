@@ -38,7 +38,7 @@ func acrossLayers(p *edit.Package, f *finding.Finding) ([]finding.Fix, error) {
 	r := claim.Request{Work: txregion.Work{Write: write}}
 	switch {
 	case write == nil:
-		return nil, errors.New("the fix did not find a call for each of the duplicate check, the work and the record")
+		return nil, errors.New("the fix did not find a call for each of the deduplication check, the work and the record")
 	case d.Record == finding.Outcome && facts.EffectsOf(p, edit.Span{From: steps[0].Pos(), To: write.Call.End()}).Any(facts.CallsOut):
 		return nil, errors.New("the status may also keep a call to another service from repeating, which a rollback would allow")
 	case d.Record == finding.CacheEntry:
@@ -69,7 +69,7 @@ func acrossLayers(p *edit.Package, f *finding.Finding) ([]finding.Fix, error) {
 	case !claim.HasDo(p) && isDeferred(p.CallAt(f.Pos)):
 		return nil, errors.New("a deferred call records the message, and the fix does not move such a call")
 	case !claim.HasDo(p) && !d.MarksFirst && facts.MarkOf(p, f) == nil:
-		return nil, errors.New("the fix cannot tell which statement stores the row that the duplicate check looks for")
+		return nil, errors.New("the fix cannot tell which statement stores the row that the deduplication check looks for")
 	case len(p.Inbox) == 0:
 		return fix.Require(noJoin, finding.Prerequisite{Scaffold: finding.Inbox}), nil
 	case !claim.HasDo(p):

@@ -26,14 +26,14 @@ import (
 func Fix(p *edit.Package, f *finding.Finding, rules facts.Rules) []finding.Fix {
 	switch {
 	case f.Remedy != "":
-		return fix.Decline("the repair changes how the consumer works, and the fix only adds the handling of an error")
+		return fix.Decline("this needs a change to how the consumer works, and the automatic fix only adds the handling of an error")
 	case f.Category == category.OutOfOrder:
 		return fix.Decline("the fix does not change which goroutine handles a message")
 	case f.Category == category.GivenUp:
 		return fix.Decline("the queue needs a dead-letter exchange, " +
 			"and the broker refuses to declare an existing queue with other arguments")
 	case f.Category != category.OnFailure:
-		return fix.Decline("the fix cannot show that the work is safe to repeat, which a later acknowledgement requires")
+		return fix.Decline("the fix cannot show that the work is idempotent, which a later acknowledgement requires")
 	}
 	s := p.CallAt(f.Pos)
 	if s == nil || s.Call == nil {

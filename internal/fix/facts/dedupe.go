@@ -41,7 +41,7 @@ func RunsOnce(s *edit.Site, message types.Type) error {
 	callers := CallersOf(s)
 	switch {
 	case callers.Chains > 1:
-		return errors.New("the function is reached on several paths, and the fix cannot give each of them its own duplicate check")
+		return errors.New("the function is reached on several paths, and the fix cannot give each of them its own deduplication check")
 	case callers.Others && callers.Chains > 0:
 		return errors.New("code that handles no message calls the function too")
 	}
@@ -53,7 +53,7 @@ func RunsOnce(s *edit.Site, message types.Type) error {
 			}
 		}
 		if call == nil || call.Function() != s.Function() && !loopsOverMessages(call, message) && !loopsOverHandlers(call) {
-			return errors.New("the write runs in a loop for one message, so a duplicate check would skip every iteration but the first")
+			return errors.New("the write runs in a loop for one message, so a deduplication check would skip every iteration but the first")
 		}
 	}
 	return nil

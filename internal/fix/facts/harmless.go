@@ -202,7 +202,7 @@ func (w *RowWrite) CheckAlone(skipped []ast.Stmt) error {
 		for _, a := range slices.Backward(parts.kept) { // the nearest one explains most
 			if !parts.suitsLateMessage(a) {
 				a.Call = a.path[sharedCalls(a.path, x.chain.Path)]
-				return errors.New("the fix cannot tell whether a late message must also skip " + a.place())
+				return errors.New("the fix cannot tell whether an out-of-order message must also skip " + a.place())
 			}
 			if a.kind != readsRows && !parts.handlesFailure(a) && skipped != nil && passesThrough(a.path, callsOfNode(w.Site, edit.SpanOf(skipped))) {
 				return errors.New("an early return would also skip " + a.place())
@@ -214,7 +214,7 @@ func (w *RowWrite) CheckAlone(skipped []ast.Stmt) error {
 			}
 		}
 		if v := rememberedBeside(w.Site, x.chain.Path); v != nil {
-			return errors.New("the fix cannot tell whether a late message must also skip the change to " + v.Name())
+			return errors.New("the fix cannot tell whether an out-of-order message must also skip the change to " + v.Name())
 		}
 	}
 	return w.checkTriggers()

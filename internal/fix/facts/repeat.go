@@ -105,12 +105,12 @@ func (r retry) checkTwice(st step) error {
 		// A duplicate check before the request would stop the second attempt even if the first has sent nothing.
 		unfit := []verdict.Code{verdict.NotRedelivered, verdict.Claimed, verdict.ConditionalWrite, verdict.UniqueKey}
 		if !r.requests().provesSafe(st, unfit...) {
-			return errors.New("the fix cannot show that " + st.describe() + " is safe to repeat")
+			return errors.New("the fix cannot show that " + st.describe() + " is idempotent")
 		}
 	case effects.Any(Publishes):
 		return errors.New("the fix cannot rule out that a retry would send the message of " + st.describe() + " twice")
 	case r.usesSystem(st):
-		return errors.New("the fix cannot show that " + st.describe() + " is safe to repeat")
+		return errors.New("the fix cannot show that " + st.describe() + " is idempotent")
 	case st.Node.Kind == ir.NodeSend, st.Node.Kind == ir.NodeBuffer:
 		return errors.New("a retry may repeat what " + st.Func.Name + " adds to a channel or a list")
 	case access != nil && access.Op != ir.KeyGet && access.Op != ir.KeyDelete:
@@ -131,7 +131,7 @@ func (r retry) checkWriteTwice(st step) error {
 	})
 	// NotRedelivered would no longer hold after the fix.
 	if rereads || !r.duplicates().alongPath(st).provesSafe(st, verdict.NotRedelivered) {
-		return errors.New("the fix cannot show that " + st.describe() + " is safe to repeat")
+		return errors.New("the fix cannot show that " + st.describe() + " is idempotent")
 	}
 	return nil
 }
@@ -185,7 +185,7 @@ func (r retry) checkRecorded(st step) error {
 		return o.Code.Verdict() == verdict.Unsafe && paths.OnPath(st.path, o.Site.At.Func)
 	}
 	if slices.ContainsFunc(r.claims()[st.Node], isFaulty) {
-		return errors.New("the duplicate check before " + st.describe() + " may skip a retry, " +
+		return errors.New("the deduplication check before " + st.describe() + " may skip a retry, " +
 			"or let it through twice")
 	}
 	// The write stays if a later part of the call fails outside the write's transaction.

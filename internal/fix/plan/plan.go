@@ -112,7 +112,7 @@ func Completed(f *finding.Finding, patterns []string, doc string) *finding.Plan 
 	}
 	// Unlike the check, this command needs no git revision. Scripts rely on that.
 	plan.Command = hint.Lint.With("-sites", "-enable", enable).On("./...")
-	plan.Expect = "If the repair is not proven, this command gives the reason for each site."
+	plan.Expect = "If the fix is not verified, this command gives the reason for each site."
 	return &plan
 }
 
@@ -174,7 +174,7 @@ func changesOf(f *finding.Finding) (places []finding.PlanStep) {
 
 // requirements returns the step that lists what a repair of f must achieve, one on each line.
 func requirements(f *finding.Finding) finding.PlanStep {
-	return finding.PlanStep{Text: "A repair must ensure that:\n- " + strings.Join(obligation.Required(f), "\n- ")}
+	return finding.PlanStep{Text: "A fix must ensure that:\n- " + strings.Join(obligation.Required(f), "\n- ")}
 }
 
 // test returns the first step. Its command stands apart, so that it can be copied.

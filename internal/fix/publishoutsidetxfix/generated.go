@@ -30,7 +30,7 @@ import (
 // stored.go decides how the arguments are stored, routecalls.go writes the two functions, and start.go
 // starts the relay.
 
-const onlyMail = "the message is a mail, which is too little reason for a new outbox"
+const onlyMail = "the message is an email, which is too little reason for a new outbox"
 
 // fixGenerated returns nil if no transaction is in reach, or the module has an outbox of another kind.
 func fixGenerated(job, half *edit.Site, f *finding.Finding) []finding.Fix {

@@ -209,7 +209,7 @@ func TestHasPackage(t *testing.T) {
 func TestEntriesAreSorted(t *testing.T) {
 	entries := mustRead(t, shop).Entries()
 	if len(entries) != 7 {
-		t.Errorf("%d entries", len(entries))
+		t.Errorf("%d groups", len(entries))
 	}
 	if !slices.IsSortedFunc(entries, func(a, b Entry) int { return compareSymbols(a.Symbol, b.Symbol) }) {
 		t.Error("not sorted")

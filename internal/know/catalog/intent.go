@@ -177,7 +177,7 @@ func (p *problems) fieldPath(v pair, path string) string {
 func (p *problems) readTables(lib *library, section pair) {
 	for _, key := range p.mapping(section.value, section.key) {
 		if slices.ContainsFunc(lib.tables, func(t Table) bool { return SameName(t.Name, key.key) }) {
-			p.add(key.line, "tables: %q names the same table as an earlier entry", key.key)
+			p.add(key.line, "tables: %q names the same table as an earlier line", key.key)
 		}
 		t := Table{Name: key.key, Source: p.source(key.line)}
 		before := len(p.errs)
@@ -196,7 +196,7 @@ func (p *problems) readTables(lib *library, section pair) {
 func (p *problems) readColumns(t *Table, section pair) {
 	for _, key := range p.mapping(section.value, section.key) {
 		if t.Column(key.key).Name != "" {
-			p.add(key.line, "columns: %q names the same column as an earlier entry", key.key)
+			p.add(key.line, "columns: %q names the same column as an earlier line", key.key)
 		}
 		c := Column{Name: p.columnName(key.line, key.key)}
 		readFields(p, key, &c, columnFields)

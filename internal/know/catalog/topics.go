@@ -144,7 +144,7 @@ func (p *problems) readPublishers(lib *library, section pair) {
 		case err != nil:
 			p.add(key.line, "%v", err)
 		case slices.ContainsFunc(lib.publishers, func(x Publisher) bool { return x.Symbol == sym }):
-			p.add(key.line, "publishers: %q names the same function as an earlier entry", key.key)
+			p.add(key.line, "publishers: %q names the same function as an earlier line", key.key)
 		default:
 			lib.publishers = append(lib.publishers, Publisher{NamedSymbol{sym, p.source(key.line)}, p.readIntent(key)})
 		}

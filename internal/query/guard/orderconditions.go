@@ -358,9 +358,9 @@ func (q *orderingQuery) unorderedStates(set *valueflow.Assignment, tests stateTe
 	case !isUnordered:
 		return verdict.Reason{}
 	case len(admitted) > 0:
-		return verdict.PossibleGuard.With(onlyFinalStates + "the states outside its list, and a late message may replace any of " + strings.Join(admitted, ", "))
+		return verdict.PossibleGuard.With(onlyFinalStates + "the states outside its list, and an out-of-order message may replace any of " + strings.Join(admitted, ", "))
 	}
-	return verdict.PossibleGuard.With(onlyFinalStates + strings.Join(tests.excluded, ", ") + ", and a late message may replace any other state")
+	return verdict.PossibleGuard.With(onlyFinalStates + strings.Join(tests.excluded, ", ") + ", and an out-of-order message may replace any other state")
 }
 
 // These begin the details of the gaps of an [Ordering].

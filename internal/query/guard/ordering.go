@@ -113,7 +113,7 @@ func (fd *Finder) OrderingGuard(chain *paths.Chain, o *store.Overwrite, table ir
 	}
 	if found := decisive(checked); found != (Ordering{}) {
 		if found.IsSafe() && q.mayInsertLateMessage() {
-			return Ordering{Reason: verdict.PossibleGuard.With("a late message matches no document, so the upsert tries to add one")}
+			return Ordering{Reason: verdict.PossibleGuard.With("an out-of-order message matches no document, so the upsert tries to add one")}
 		}
 		if found.Fault != nil && found.Fault.Kind == ComparesArrival { // the clock only adds a useless test
 			if why := verdict.FirstCase(q, (*orderingQuery).transitionTable); why.IsValid() {

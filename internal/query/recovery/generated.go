@@ -156,7 +156,7 @@ const (
 )
 
 var remedies = map[string]string{
-	inLibrary:      "start the relay in each program that imports this package, and check the repair there",
+	inLibrary:      "start the relay in each program that imports this package, and check the fix there",
 	inCallback:     "start the relay in main, or in the function that then serves",
 	foreignContext: "give the relay a context that its caller gets from context.Background, signal.NotifyContext or errgroup.WithContext",
 	endedGroup:     "give the relay the context from which that of the errgroup is derived",

@@ -69,9 +69,9 @@ var rows = map[string][]Row{
 		{Name: ClaimIgnored, HasFix: true, Rank: FaultyCheck, Advice: "insert the row under a unique key that a duplicate repeats, and skip the work if no row was inserted"},
 	},
 	rulename.EarlyAck: {
-		{Name: BeforeEffect, Rank: OftenHarmless, Advice: "make the work safe to repeat, and acknowledge the message only after it"},
-		{Name: AutoAck, MayBeError: true, Rank: WholeClient, Advice: "make the work safe to repeat, turn automatic acknowledgement off, and acknowledge after the work"},
-		{Name: OnFailure, MayBeError: true, HasFix: true, Advice: "make the work safe to repeat, and retry or keep a message that has failed"},
+		{Name: BeforeEffect, Rank: OftenHarmless, Advice: "make the work idempotent, and acknowledge the message only after it"},
+		{Name: AutoAck, MayBeError: true, Rank: WholeClient, Advice: "make the work idempotent, turn automatic acknowledgement off, and acknowledge after the work"},
+		{Name: OnFailure, MayBeError: true, HasFix: true, Advice: "make the work idempotent, and retry or keep a message that has failed"},
 		{Name: GivenUp, Rank: OftenHarmless, Advice: "keep the failed message in a dead-letter queue"},
 		{Name: OutOfOrder, Rank: OftenHarmless, Advice: "commit an offset only when all earlier messages are done"},
 		{Name: NoReclaim, Optional: true, Advice: "claim idle entries with XAutoClaim"},

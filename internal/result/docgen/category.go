@@ -27,7 +27,7 @@ func (p *Page) Help(category string) (Help, error) {
 		own = slices.Concat(own, correction(p.section("")))
 	}
 	part := &comment.Doc{
-		Content: slices.Concat(own, p.section("Repair"), p.section("Settings")),
+		Content: slices.Concat(own, p.section("How to fix"), p.section("Settings")),
 	}
 	text := printer().Text(part)
 	_, story, _ := strings.Cut(string(text), ": ")

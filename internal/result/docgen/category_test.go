@@ -8,7 +8,7 @@ import (
 )
 
 const twoStories = "// Package demo finds things.\n//\n// # Categories\n//\n// first: it is lost. More of it.\n//\n//\tgo first()\n//\n" +
-	"// second: it is doubled.\n//\n// plain: it is late.\n//\n// Instead, hurry.\n//\n// # Repair\n//\n// Do it so.\n//\n// # Limits\n//\n// None: at all.\npackage demo\n"
+	"// second: it is doubled.\n//\n// plain: it is late.\n//\n// Instead, hurry.\n//\n// # How to fix\n//\n// Do it so.\n//\n// # Limits\n//\n// None: at all.\npackage demo\n"
 
 func TestHelp(t *testing.T) {
 	page, err := Parse(twoStories)
@@ -21,8 +21,8 @@ func TestHelp(t *testing.T) {
 	}
 	want := Help{
 		Summary:  "It is lost.",
-		Text:     "first: it is lost. More of it.\n\n    go first()\n\n# Repair\n\nDo it so.\n",
-		Markdown: "first: it is lost. More of it.\n\n```go\ngo first()\n```\n\n## Repair\n\nDo it so.\n",
+		Text:     "first: it is lost. More of it.\n\n    go first()\n\n# How to fix\n\nDo it so.\n",
+		Markdown: "first: it is lost. More of it.\n\n```go\ngo first()\n```\n\n## How to fix\n\nDo it so.\n",
 	}
 	if got != want {
 		t.Errorf("got %+v\nwant %+v", got, want)

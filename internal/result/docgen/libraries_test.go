@@ -26,7 +26,7 @@ A major version newer than those listed is assumed to behave like its predecesso
 [The catalog](../../internal/know/catalog/libraries) has the packages and functions that are covered in each module.
 A call is not checked if its method may send, acknowledge or write, and the catalog has no entry for it.
 
-For gorm.io/gen, bob and Spanner, a write is recognized, but its columns and conditions are not read. Duplicates, late messages
+For gorm.io/gen, bob and Spanner, a write is recognized, but its columns and conditions are not read. Duplicates, out-of-order messages
 and outbox rows are therefore not checked there.
 `
 

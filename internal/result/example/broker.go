@@ -129,7 +129,7 @@ func ackFor(f *finding.Finding, s Service) []Part {
 	}
 	if retriesInPlace := []finding.AckStyle{finding.AckByAMQP, finding.AckByOffset, finding.AckByRightPop, finding.AckByLeftPop}; slices.Contains(retriesInPlace, f.AckStyle) {
 		parts = append(parts, Part{Text: "If your work first looks something up, the retry needs a review: the check cannot tell whether a further attempt " +
-			"still does the work that failed, and may call the repair not proven. Keep the retry."})
+			"still does the work that failed, and may call the fix not verified. Keep the retry."})
 	}
 	return parts
 }

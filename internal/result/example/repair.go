@@ -46,10 +46,10 @@ func (r repair) premise() string {
 func (r repair) sequel(f *finding.Finding, st store) []Part {
 	switch r {
 	case byVersion, byVersion.asUpsert(), byStates, byStates.asUpsert(), byTime, byTime.asUpsert():
-		return []Part{{Text: "No work follows that write. If yours then announces or caches the state, do that only if the write has changed a row."}}
+		return []Part{{Text: "No work follows that write. If yours then publishes or caches the state, do that only if the write has changed a row."}}
 	case condition:
 		if st.isMongo() {
-			return []Part{{Text: "That needs a review: the check does not see that the $set replaces the state which the filter requires, and calls the repair not proven."}}
+			return []Part{{Text: "That needs a review: the check does not see that the $set replaces the state which the filter requires, and calls the fix not verified."}}
 		}
 	case claim:
 		if f.Category == category.ClaimIgnored {

@@ -54,4 +54,4 @@ func Partition(list []Finding) (shown, withheld []Finding) {
 const HowToShowWithheld = "`doubtful: show` in the settings shows them"
 
 // NoFixWhileWithheld says why a withheld finding has no fix.
-var NoFixWhileWithheld = NoFix{Reason: "no fix was looked for, because the finding is doubtful", Next: hint.Say("run again with -doubtful show")}
+var NoFixWhileWithheld = NoFix{Reason: "no fix was looked for, because the finding has low confidence", Next: hint.Say("run again with -doubtful show")}

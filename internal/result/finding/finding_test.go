@@ -100,7 +100,7 @@ func TestCheck(t *testing.T) {
 	for _, good := range []string{
 		"producer.Publish runs after tx.Commit (line 41): a crash in between loses the event",
 		"Publish runs after Commit (line 41): a crash in between loses the event",
-		"order.Status is set from evt.Status with no version or transition guard: a late message overwrites a newer state",
+		"order.Status is set from evt.Status with no version or transition guard: an out-of-order message overwrites a newer state",
 		"p.catalogue runs after tx.Commit",
 	} {
 		if err := Check(good); err != nil {

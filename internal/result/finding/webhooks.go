@@ -35,7 +35,7 @@ func (f *Finding) webhookAdvice() string {
 // lostWebhookAdvice is webhookAdvice for a handler that answers with success before its work, or
 // although the work has failed.
 func (f *Finding) lostWebhookAdvice(senderName string) string {
-	const answerWithError = "make the work safe to repeat, and answer a failure with status 500"
+	const answerWithError = "make the work idempotent, and answer a failure with status 500"
 	switch {
 	case f.Sender.Retries == catalog.RetriesOnRequest: // no status brings the event back
 		return "store the event before you answer, and handle it in a job, since " + senderName + " does not retry"

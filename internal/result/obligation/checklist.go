@@ -18,7 +18,7 @@ const onlyStatements = "a new transaction holds only statements of its database:
 
 var keepWithClaim = []string{
 	onlyStatements,
-	"a failed write causes a redelivery, up to a limit, and any work before the claim is safe to repeat",
+	"a failed write causes a redelivery, up to a limit, and any work before the claim is idempotent",
 	"a duplicate is acknowledged, and code that uses a result of the skipped write gets the stored one",
 	"the first delivery may fail after that transaction, so a duplicate still does the later work; a later write that must not repeat needs its own claim",
 	"a message without an ID is still applied, and so is a call from code that handles no message",
@@ -58,15 +58,15 @@ var guides = map[string]guide{
 	},
 	rulename.CheckThenAct: {
 		harmless: "the test is not meant to skip duplicates, a repeat does no damage, or losing the effect is better than repeating it",
-		keep:     append([]string{"above all, nothing that today's check prevents happens twice, even for a message from before the repair"}, keepWithClaim...),
+		keep:     append([]string{"above all, nothing that today's check prevents happens twice, even for a message from before the fix"}, keepWithClaim...),
 	},
 	rulename.AssignState: {
 		harmless: "messages for one row cannot arrive out of order, or any of them may win",
 		keep: []string{
 			"the version or time comes from one producer and grows with each change; a message without one is still applied",
 			"every legal change still passes: a retry, a reopening, a message that arrives early, and a write by code that handles no message",
-			"a late message is acknowledged, and does not announce the state that was rejected; a missing row is handled as today",
-			"a late message still makes its increments, and sets the columns that no newer one sets",
+			"an out-of-order message is acknowledged, and does not publish the state that was rejected; a missing row is handled as today",
+			"an out-of-order message still makes its increments, and sets the columns that no newer one sets",
 			"a late payment for a row that was given up is recorded, so that it can be refunded",
 			"if two changes can have the same version or time, the current state is fetched from the sender on a tie",
 			"if messages about different objects share the row, as an old and a new subscription may, the guard compares the object's ID too",
@@ -79,10 +79,10 @@ func Checklist(rule string) string {
 	list := func(title string, clauses []string) string {
 		return title + "\n  - " + strings.Join(clauses, "\n  - ") + "\n\n"
 	}
-	required := list("After a repair, all of this must hold:", Of(rule))
+	required := list("After a fix, all of this must hold:", Of(rule))
 	g, ok := guides[rule]
 	if !ok {
 		return required
 	}
-	return "No repair is needed if " + g.harmless + ".\n\n" + required + list("Keep what works today:", g.keep)
+	return "No fix is needed if " + g.harmless + ".\n\n" + required + list("Keep what works today:", g.keep)
 }

@@ -17,7 +17,7 @@ const (
 	outage = "stop the broker, make two changes, kill the service, and start both: the real consumer must get the event of each stored change, as before"
 	// A broker that is stopped refuses the connection, which even a publish without a confirmation notices.
 	// The first message opens that connection, and shows whether a confirmed one outlasts the broker.
-	freeze       = "with the consumer stopped, send one message, freeze the broker, "
+	freeze       = "with the consumer stopped, send one message, pause the broker's process with SIGSTOP, "
 	failedInsert = "make the insert of the event fail, and then the write of the change: neither may be stored without the other"
 	failedCommit = "make the write or its commit fail: no event may arrive; then stop the broker, make two changes, kill the service, and start both: each stored change's event must arrive"
 	crashInWork  = "kill the service during the work for a message, and start it: that message must take effect once"
@@ -76,7 +76,7 @@ var testsByCategory = map[string]string{
 }
 
 // UseLibrary takes the place of an experiment that the library deliverytest makes. The command that prints an example follows it.
-const UseLibrary = "record a test and see it fail before the repair, and see it pass afterwards. For an example test, run"
+const UseLibrary = "record a test and see it fail before the fix, and see it pass afterwards. For an example test, run"
 
 // test returns the instruction for testing repairs of kind k.
 func (k Kind) test(n Facts) string {

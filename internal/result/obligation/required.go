@@ -13,7 +13,7 @@ import (
 
 const (
 	retriesEnd     = "a message that always fails is not retried without a delay or a limit"
-	repeatIsSafe   = "the work that a redelivery repeats is safe to repeat"
+	repeatIsSafe   = "the work that a redelivery repeats is idempotent"
 	duplicateAcked = "a duplicate skips that work, and is acknowledged"
 	keyFromMessage = "a duplicate is recognized by a key that is always set, is the same in each delivery, and differs between messages"
 	keyIsDeployed  = "a migration adds each new table or unique key to the deployed databases"
@@ -45,14 +45,14 @@ var requiredByRule = map[string][]string{
 		"a unique key, a condition of the write or a lock admits only one of two simultaneous deliveries",
 		keyFromMessage,
 		duplicateAcked,
-		"work outside the database, such as a publish, is not lost after a failure, and is safe to repeat",
+		"work outside the database, such as a publish, is not lost after a failure, and is idempotent",
 		retriesEnd,
 		keyIsDeployed,
 	},
 	rulename.AssignState: slices.Concat(byRule[rulename.AssignState], []string{
 		"the sender always sets a version or time that is compared, and increases it with each change; whole seconds do not do that",
 		"every legal change still passes: for the existing rows, for a message that comes early, and from the other callers of the write",
-		"a rejected message is acknowledged, and its state is neither announced nor cached",
+		"a rejected message is acknowledged, and its state is neither published nor cached",
 	}),
 }
 

@@ -39,7 +39,7 @@ const (
 func (k Kind) String() string {
 	return [...]string{
 		"outbox", "stored job", "recovery of lost events", "relay", "cleanup", "confirmed publish", "ordering key",
-		"acknowledgement", "duplicate check", "idempotency key", "ordering guard", "requirement",
+		"acknowledgement", "deduplication check", "idempotency key", "ordering guard", "requirement",
 	}[k]
 }
 
@@ -188,7 +188,7 @@ func (k Kind) items(n Facts) []string {
 		return []string{
 			"a failed message comes again or is kept: a consumer that stops is restarted or ends the process, and any dead-letter queue exists and confirms what is sent to it",
 			"a message that can never succeed is set aside and blocks no others, but one that fails temporarily, as by a timeout, is tried again",
-			"the work that a retry repeats is safe to repeat, even if later messages overtake it, and nothing that the first attempt stored makes the retry skip it",
+			"the work that a retry repeats is idempotent, even if later messages overtake it, and nothing that the first attempt stored makes the retry skip it",
 			"each consumer that shares the changed code acknowledges its messages, before the broker's deadline",
 		}
 	case DuplicateCheck:
@@ -196,7 +196,7 @@ func (k Kind) items(n Facts) []string {
 			n.tellsMessagesApart(),
 			"a duplicate ends quietly, even while the first delivery is still running: it stores no second event, returns no error, and is not reported as refused",
 			n.migration("adds each new key or column to the deployed databases; note that IF NOT EXISTS silently skips a table or index whose name exists"),
-			"any work outside the transaction, such as a publish or a call, is not lost if the first delivery fails before it, and is safe to repeat",
+			"any work outside the transaction, such as a publish or a call, is not lost if the first delivery fails before it, and is idempotent",
 		}
 	case IdempotencyKey:
 		return []string{
@@ -206,7 +206,7 @@ func (k Kind) items(n Facts) []string {
 	case OrderingGuard:
 		values := "the existing rows have a value that the guard accepts, and the other writers keep that value current"
 		return append(n.ordersChanges(),
-			"a late message overwrites no other copy of the state, such as a cache, and does not announce it; a duplicate is refused too, and must undo nothing",
+			"an out-of-order message overwrites no other copy of the state, such as a cache, and does not publish it; a duplicate is refused too, and must undo nothing",
 			cmp.Or(n.migration("adds any new column; "+values), values),
 		)
 	}

@@ -29,7 +29,7 @@ const (
 )
 
 // WithheldReason is the reason of an entry that was added while its finding was withheld.
-const WithheldReason = "withheld as doubtful"
+const WithheldReason = "hidden for low confidence"
 
 // Entry is a known finding.
 type Entry struct {

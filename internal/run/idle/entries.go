@@ -103,7 +103,7 @@ func (c *entryChecker) topic(entry catalog.Fact) (why string, isAbsent bool) {
 	if why == "" {
 		return "", false
 	}
-	return fmt.Sprintf("the entry for the topic %q has no effect: %s", entry.Name, why), false
+	return fmt.Sprintf("the setting for the topic %q has no effect: %s", entry.Name, why), false
 }
 
 // notificationOf returns a call that passes the topic of entry to a function declared as notify, or nil.
@@ -229,15 +229,15 @@ func (c *entryChecker) function(entry catalog.Fact) (why string, isAbsent bool) 
 	case c.Loaded.Types[symbol.Package] == nil && lackingModule(c.Loaded, c.Program.IR.Files, symbol.Package) != "":
 		return "", false // see Unresolved
 	case c.Loaded.Types[symbol.Package] == nil:
-		return fmt.Sprintf("the entry for %s has no effect: no code here has or imports that name", strings.TrimPrefix(symbol.String(), catalog.Unqualified+".")), true
+		return fmt.Sprintf("the setting for %s has no effect: no code here has or imports that name", strings.TrimPrefix(symbol.String(), catalog.Unqualified+".")), true
 	case entry.Key == "assume": // it is about the function's own code, whoever calls that
 		return "", false
 	case entry.Key == "publishers" && slices.ContainsFunc(c.topics(), func(u topicUse) bool { return c.passesThrough(u.path, symbol) }):
 		return "", false // it covers that publish, even if only another module calls the function
 	case !c.used()[symbol]:
-		return fmt.Sprintf("the entry for %s has no effect: nothing calls it", symbol), false
+		return fmt.Sprintf("the setting for %s has no effect: nothing calls it", symbol), false
 	case entry.Key == "publishers":
-		return fmt.Sprintf("the entry for %s has no effect: it leads to no publish", symbol), false
+		return fmt.Sprintf("the setting for %s has no effect: it leads to no publish", symbol), false
 	}
 	return "", false
 }
@@ -247,12 +247,12 @@ func (c *entryChecker) guess(function catalog.Symbol) (why string) {
 	choice, isFlag := c.Settings.Doubtful()
 	switch flaw := c.Settings.FlawOf(function); {
 	case flaw != "":
-		return "the entry under guesses has no effect: " + flaw
+		return "the setting under guesses has no effect: " + flaw
 	case isFlag, c.Program.Withholding() != finding.NotWithheld: // a run without the flag may need it
 	case choice == catalog.DoubtfulShown:
-		return fmt.Sprintf("the entry for %s has no effect: the settings show all doubtful findings", function)
+		return fmt.Sprintf("the setting for %s has no effect: the settings show all low-confidence findings", function)
 	default:
-		return fmt.Sprintf("the entry for %s has no effect: the module is small, so guesses need no confirmation", function)
+		return fmt.Sprintf("the setting for %s has no effect: the module is small, so guesses need no confirmation", function)
 	}
 	for f := range c.Program.IR.All() {
 		isGuessed := func(n *ir.Node) bool {
@@ -262,7 +262,7 @@ func (c *entryChecker) guess(function catalog.Symbol) (why string) {
 			return ""
 		}
 	}
-	return fmt.Sprintf("the entry for %s has no effect: nothing is guessed about that name", function)
+	return fmt.Sprintf("the setting for %s has no effect: nothing is guessed about that name", function)
 }
 
 // passesThrough reports whether a function is on the path to a publish.
@@ -328,13 +328,13 @@ func (c *entryChecker) table(entry catalog.Table) string {
 	case schema == nil: // an entity type, which is used
 		return ""
 	case !isUsed:
-		return fmt.Sprintf("the entry for the table %q has no effect: no query that was read uses it", entry.Name)
+		return fmt.Sprintf("the setting for the table %q has no effect: no query that was read uses it", entry.Name)
 	case !schema.Created || schema.Open: // it may have more columns
 		return ""
 	}
 	for _, column := range entry.Columns {
 		if !slices.ContainsFunc(slices.Concat(schema.Columns, columns), func(name string) bool { return catalog.SameName(name, column.Name) }) {
-			return fmt.Sprintf("the entry for the column %q has no effect: no query or migration gives it to the table %q", column.Name, entry.Name)
+			return fmt.Sprintf("the setting for the column %q has no effect: no query or migration gives it to the table %q", column.Name, entry.Name)
 		}
 	}
 	return ""
@@ -356,5 +356,5 @@ func (c *entryChecker) message(qualified string) string {
 			return ""
 		}
 	}
-	return fmt.Sprintf("the entry for %s has no effect: no handler uses that type", qualified)
+	return fmt.Sprintf("the setting for %s has no effect: no handler uses that type", qualified)
 }

@@ -124,7 +124,7 @@ func (s *subject) failure() string {
 	case rulename.CheckThenAct:
 		return s.Callee + " checks for a duplicate: two deliveries at once, or a crash before the record, apply the effect twice"
 	case rulename.AssignState:
-		return does + ": a late message overwrites a newer state"
+		return does + ": an out-of-order message overwrites a newer state"
 	case rulename.PublishOutsideTx:
 		return does + " outside the transaction of a write: a crash in between keeps one without the other"
 	}
@@ -160,7 +160,7 @@ func (r *Run) risk(s *subject, calls string) string {
 		return "An older message may reach " + calls + " after a newer one." + r.guardHint(s)
 	case Duplicate:
 		if s.Rule == rulename.CheckThenAct {
-			return "The duplicate check around " + calls + " may let a message be applied twice, or never."
+			return "The deduplication check around " + calls + " may let a message be applied twice, or never."
 		}
 		return "A redelivery may run " + calls + " twice." + cmp.Or(r.guardHint(s), s.keyHint())
 	}

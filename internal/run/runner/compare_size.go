@@ -38,9 +38,9 @@ func (c *comparison) noteDoubtful(cfg Config, cat *catalog.Catalog, findings []f
 		case choice == oldChoice:
 			message = describeCrossing(now.Size(cfg.repository(), root))
 		case withholds:
-			message = fmt.Sprintf("the change sets doubtful from %s to %s, so the module's doubtful findings are now withheld, and new ones fail no run", oldChoice, choice)
+			message = fmt.Sprintf("the change sets doubtful from %s to %s, so the module's low-confidence findings are now hidden, and new ones fail no run", oldChoice, choice)
 		default:
-			message = fmt.Sprintf("the change sets doubtful from %s to %s, so the module's doubtful findings are now shown", oldChoice, choice)
+			message = fmt.Sprintf("the change sets doubtful from %s to %s, so the module's low-confidence findings are now shown", oldChoice, choice)
 		}
 		if message == "" {
 			continue
@@ -59,9 +59,9 @@ func (c *comparison) noteDoubtful(cfg Config, cat *catalog.Catalog, findings []f
 
 // describeCrossing says that a module has crossed the limit, and now has the given size.
 func describeCrossing(size repo.Size) string {
-	format := "the module is no longer large (%s, not over %d), so its doubtful findings are now shown; `doubtful: withhold` in the settings hides them"
+	format := "the module is no longer large (%s, not over %d), so its low-confidence findings are now shown; `doubtful: withhold` in the settings hides them"
 	if size.IsLarge() {
-		format = "the change makes the module large (%s, over %d), so its doubtful findings are now withheld; `doubtful: show` in the settings keeps them"
+		format = "the change makes the module large (%s, over %d), so its low-confidence findings are now hidden; `doubtful: show` in the settings keeps them"
 	}
 	return fmt.Sprintf(format, phrase.Count(int(size), "line"), repo.LargeLines)
 }
@@ -83,5 +83,5 @@ func describeUnconfirmed(old, now *settings.Settings, findings []finding.Finding
 	if len(names) == 0 {
 		return ""
 	}
-	return "the change takes " + phrase.Abbreviate(names) + " out of guesses, so the findings that rest on that are now withheld"
+	return "the change takes " + phrase.Abbreviate(names) + " out of guesses, so the findings that rest on that are now hidden"
 }

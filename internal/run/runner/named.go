@@ -45,7 +45,7 @@ func (cfg Config) ResolveNames(ctx context.Context) (Config, error) {
 	usesRevision := cfg.Compare != "" || cfg.NewFrom != ""
 	if len(cfg.named) > 0 && usesRevision {
 		return cfg, fmt.Errorf("%s names a finding, so leave out -compare and -new-from; "+
-			"-require-repaired checks a repair", cfg.named[0])
+			"-require-repaired checks a fix", cfg.named[0])
 	}
 	if len(patterns) > 0 {
 		return cfg, nil
@@ -157,7 +157,7 @@ func (res *Result) SelectNamed(cfg Config) error {
 		shown, withheld := finding.Partition(res.Findings)
 		found := cfg.findNamed(shown, name)
 		if len(found) == 0 && len(cfg.findNamed(withheld, name)) > 0 {
-			return fmt.Errorf("%s: that finding is withheld as doubtful; add -doubtful show", name)
+			return fmt.Errorf("%s: that finding is hidden for low confidence; add -doubtful show", name)
 		}
 		if len(found) == 0 && len(res.Problems) == 0 {
 			return fmt.Errorf("%s: no such finding; "+

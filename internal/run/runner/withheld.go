@@ -60,7 +60,7 @@ func (res *Result) withhold(cfg Config) {
 		return
 	}
 	for _, f := range res.Withheld {
-		f.Message += " (withheld as doubtful)"
+		f.Message += " (hidden for low confidence)"
 		f.Fixes, f.NoFix = nil, new(finding.NoFixWhileWithheld)
 		res.Notes = append(slices.Clip(res.Notes), f)
 	}

@@ -49,7 +49,7 @@ const Template = `## Settings of deliverylint. "deliverylint config check" valid
 #   (example.com/shop/search.Feed).Send: {delivery: repaired, reason: nightly reindex}
 
 ## Findings that rest on a guess or a possible callee: show, withhold, or auto,
-## which withholds them in a large module.
+## which hides them in a large module.
 # doubtful: show
 
 ## Guesses from names that are right, so that their findings are shown. -unknown lists them.
