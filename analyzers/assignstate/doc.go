@@ -1,8 +1,8 @@
 // Package assignstate reports handlers that let an older message overwrite newer state.
 //
-// A redelivery, a second consumer or a producer without a key can deliver an older message
-// after a newer one. A handler that stores whatever arrives then reverts the row. An inbox does
-// not help, because neither message is a duplicate.
+// An older message can arrive after a newer one, for example after a redelivery, with a second
+// consumer, or when the producer sets no key. A handler that stores whatever arrives then puts
+// old data back into the row. An inbox does not help, because neither message is a duplicate.
 //
 //	_, err := s.db.ExecContext(ctx, `UPDATE bookings SET status = $2 WHERE id = $1`, e.Order, e.Status)
 //
@@ -14,14 +14,16 @@
 // # Categories
 //
 // unguarded: a message overwrites a column without a working comparison of versions, times or
-// states. Upserts and saved entities count too.
+// states. Such a comparison is called a guard. The rule checks upserts and saved entities as well
+// as UPDATE statements.
 //
-// So does state in memory, if the program has no database or the handler is declared with
-// //deliverylint:handler. The handler must copy a state, or a value beside a version, from its
-// message to an entry of a map or to an entity that it is given.
+// The rule also checks state in memory, if the program has no database or the handler has a
+// //deliverylint:handler comment. It looks for a handler that copies a value from its message
+// into a map entry, or into an entity that is passed to the handler. The value must be a state,
+// such as a status, or must come from a message that has a version.
 //
-// arrival-time: the time of delivery is stored where other code needs the time of the event. A
-// out-of-order message then looks like the newest.
+// arrival-time: the time of delivery is stored where other code needs the time of the event. An
+// out-of-order message then looks like the newest one.
 //
 //	_, err := m.db.ExecContext(ctx, `UPDATE meters SET reading = $2, measured_at = $3 WHERE id = $1 AND measured_at < $3`,
 //		e.Meter, e.Reading, time.Now())
@@ -31,34 +33,43 @@
 //	_, err := m.db.ExecContext(ctx, `UPDATE meters SET reading = $2, measured_at = $3 WHERE id = $1 AND measured_at < $3`,
 //		e.Meter, e.Reading, e.At)
 //
-// unvalidated: a message sets a column without a guard, and only an assumption excuses it, such
-// as that Kafka keeps the order or that the value is set once. The finding names the
-// assumption, and does not claim a bug. This category is off by default. Turn it on for an
-// audit, and with -compare for new code.
+// unvalidated: a message sets a column without a guard, and the write is correct only if an
+// assumption holds. For example, the write may rely on Kafka keeping the messages in order, or on
+// the value being set only once. The finding names the assumption, and does not claim that there
+// is a bug. This category is off by default. Turn it on for an audit, or together with -compare
+// to check new code.
 //
 // # How to fix
 //
-// If messages have no version, allow only the legal previous states (WHERE status = 'pending'),
-// or fetch the current state from the service that owns it. A comparison in Go code works if
-// the row is locked. Acknowledge a message that the guard skips.
+// If your messages have no version, update the row only when it is in a valid previous state
+// (WHERE status = 'pending'). Alternatively, fetch the current state from the service that owns
+// it. You can also do the comparison in Go code, as long as you lock the row first. When the
+// guard skips a message, still acknowledge that message.
 //
-// A row lock or an optimistic lock alone does not help, because the out-of-order message loads the
-// latest row too. Nor does a comparison with the value that is about to be written, or a time
-// in whole seconds, such as Stripe's "created".
+// A row lock or an optimistic lock alone does not help: the handler of an out-of-order message
+// loads the latest row and then overwrites it. Comparing the stored value with the new value does
+// not help either. A timestamp in whole seconds, such as Stripe's "created", is too coarse to put
+// messages in order.
 //
-// The fix adds a comparison such as "version <= $3". It accepts an equal version, so that a new row
-// with the default version 0 accepts a first message with version 0. A message without a version
-// would be skipped. So the fix declines if the code shows such messages, as by a pointer field or
-// a publisher that leaves the field unset.
+// The automatic fix adds a comparison such as "version <= $3". The comparison allows equal
+// versions, so that a first message with version 0 can update a new row whose version defaults to
+// 0. The comparison would skip a message that has no version. For that reason, there is no
+// automatic fix if the code shows that the version can be missing, for example because the field
+// is a pointer or a publisher leaves it unset.
 //
-// If the write already stores the message's version or time, the fix compares with that column. It
-// declines if other code may store a counter or a clock there, which could make new messages look
-// outdated. If the write stores no version, the fix adds a column and its migration. Existing rows
-// are then unprotected until their next message. Check that no other service or script writes the column.
+// If the write already stores the message's version or time in a column, the automatic fix uses
+// that column for the comparison. There is no automatic fix if other code may store its own
+// counter or the current time in that column, because new messages could then look outdated.
+//
+// If the write stores no version, the automatic fix adds a version column and a migration. Each
+// existing row is then unprotected until its next message arrives. In both cases, check that no
+// other service or script writes to the column.
 //
 // # Settings
 //
-// Declare the topics that are handled in order, even when a message is retried, and tell the fix what orders a table's changes:
+// In .deliverylint.yml, mark a topic as ordered if its messages are always handled in order, even
+// when one of them is retried. You can also tell the automatic fix which table column and which
+// message field hold the version:
 //
 //	topics:
 //	  orders: {ordered: true, reason: partitioned by order ID}
@@ -69,16 +80,22 @@
 //
 // # Limits
 //
-//   - By default, a write is reported only if the message selects the row and decides the
-//     value, and several messages can address that row. "deliverylint -sites" gives the reason
-//     for each write that is not reported.
-//   - A Kafka key is assumed to identify the row. If no publisher shows the key, the messages
-//     are assumed to arrive in order. A write of a state, such as status, is still reported if
-//     it ignores the message's version or time, or if two topics set that state. A write of
-//     another column, such as an address, is reported only with -also assignstate/unvalidated.
-//   - State, version and time columns are recognized by name unless they are declared. The
-//     previous states that a guard allows are checked only against declared transitions.
-//   - In memory, any earlier test of the entity is taken for a guard, and the write is not checked.
-//     Constants, caches and the Apply method of event sourcing are not reported.
-//   - Out-of-order deletes, ent's upserts, and values that cannot be traced produce no finding.
+//   - By default, a write is reported only if the message determines both the row and the new
+//     value, and several messages can update that row. "deliverylint -sites" gives the reason for
+//     each write that is not reported.
+//   - The rule assumes that the key of a Kafka message identifies the row. If the rule finds no
+//     publisher that shows which key is used, it assumes that the messages arrive in order.
+//   - Even with that assumption, a write to a state column, such as status, is reported if the
+//     write ignores the message's version or time, or if two topics set that column. A write to
+//     any other column, such as an address, is then reported only with -also
+//     assignstate/unvalidated.
+//   - The rule recognizes state, version and time columns by their names, unless you declare the
+//     columns in the settings.
+//   - The rule checks whether a guard allows the right previous states only if you declare the
+//     column's transitions in the settings.
+//   - For state in memory, the rule treats any earlier condition on the entity as a guard, and
+//     does not check the write. It does not report assignments of constants, writes to caches, or
+//     the Apply method of an event-sourced entity.
+//   - The rule does not report out-of-order deletes, upserts made with ent, or values whose
+//     origin it cannot trace.
 package assignstate

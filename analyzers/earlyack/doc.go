@@ -2,7 +2,7 @@
 // after it has failed.
 //
 // An acknowledgement tells the broker to forget a message. If the work is not done by then, a
-// crash or a brief database outage loses it.
+// crash or a brief database outage loses the message.
 //
 //	if err := msg.Ack(); err != nil {
 //		return err
@@ -28,7 +28,7 @@
 // # Categories
 //
 // before-effect: a message is acknowledged before its write or publish, so a crash in between
-// loses it. Work that is only passed to a goroutine or a buffer is not done yet.
+// loses it. Passing the work to a goroutine or a buffer does not count as finishing it.
 //
 // auto-ack: the consumer is configured to acknowledge messages before they are handled, so a
 // failure or crash loses them. Examples are RabbitMQ's autoAck, kafka-go's ReadMessage with a
@@ -36,16 +36,17 @@
 //
 //	deliveries, err := ch.ConsumeWithContext(ctx, queue, "", true, false, false, false, nil) // autoAck is true
 //
-// Instead, receive without acknowledging, and acknowledge after the work. Use FetchMessage and
-// CommitMessages with kafka-go, and BLMove and LRem with a list. With RabbitMQ:
+// Instead, receive without acknowledging, and acknowledge after the work. With kafka-go, use
+// FetchMessage and CommitMessages. With a Redis list, use BLMove and LRem. With RabbitMQ, set
+// autoAck to false:
 //
 //	deliveries, err := ch.ConsumeWithContext(ctx, queue, "", false, false, false, false, nil) // later: d.Ack
 //
 // on-failure: a message is acknowledged although its work failed, or was skipped because a
-// library's limiter, lock or circuit breaker refused it. The rule does not recognize a limiter, lock
-// or breaker that your module implements. Returning nil to a framework counts as
-// acknowledging, and so does answering a webhook with a 2xx status. A timeout or a shutdown that
-// interrupts the work is a failure too.
+// library's limiter, lock or circuit breaker refused it. The rule does not recognize a limiter,
+// lock or circuit breaker that you wrote yourself. A handler also acknowledges a message when it
+// returns nil to a framework, or answers a webhook with a 2xx status. Work that is interrupted by
+// a timeout or a shutdown counts as failed.
 //
 //	if err := p.keep(ctx, string(data)); err != nil {
 //		log.Print(err)
@@ -69,8 +70,8 @@
 //		continue
 //	}
 //
-// Instead, give the queue a dead-letter exchange. Make that a fanout, since a dead letter keeps
-// its routing key:
+// Instead, give the queue a dead-letter exchange. Use a fanout exchange, because a dead-lettered
+// message keeps its original routing key:
 //
 //	if err := declareFailed(ch, "parcels.failed"); err != nil { // a fanout exchange, and a queue bound to it
 //		return err
@@ -81,8 +82,9 @@
 //		return err
 //	}
 //
-// out-of-order: messages of one partition commit their offsets concurrently. A later message
-// that finishes first also commits those still in progress, and a crash then loses them.
+// out-of-order: messages of one partition commit their offsets concurrently. If a later message
+// finishes first, its commit also covers the earlier messages that are still in progress. A crash
+// then loses those earlier messages.
 //
 //	go func() {
 //		if err := p.keep(ctx, string(r.Value)); err != nil {
@@ -108,46 +110,56 @@
 //		}
 //	}
 //
-// no-reclaim: a Redis consumer group reads only new entries, so one that was read before a
+// no-reclaim: a Redis consumer group reads only new entries, so an entry that was read before a
 // crash is never delivered again. This category is off by default.
 //
-// Instead, also take over the entries that have been idle for too long. Call XAutoClaim with
-// the name of the consumer, and handle the entries that it returns like new ones.
+// Instead, also take over the entries that have been idle for too long. Call XAutoClaim with the
+// name of the consumer, and handle the returned entries in the same way as new entries.
 //
 // # How to fix
 //
-// A later Kafka commit also covers a failed message. So the consumer must stop, retry that
-// message, or publish it to a retry topic before it reads on. A redelivery repeats the work, so
-// make that idempotent first; see missinginbox.
+// In Kafka, committing an offset also commits all earlier messages of the partition, including
+// any that failed. So after a failure, the consumer must not simply read the next message. It
+// must stop, retry the failed message, or publish the failed message to a retry topic.
 //
-// Only on-failure has a fix, which needs -fix -unsafe-fixes. It passes the dropped error on to
-// the sender, if the retries have a limit and the work is idempotent.
+// A redelivery repeats the work, so make the work idempotent first. "deliverylint explain
+// missinginbox" shows how.
+//
+// Only the category on-failure has an automatic fix, which needs -fix -unsafe-fixes. It makes the
+// handler report the failure, so that the message is delivered again: the handler returns the
+// error, nacks the message, or answers the webhook with status 500. The automatic fix is offered
+// only if the number of retries is limited and the work is idempotent.
 //
 // # Settings
 //
-// Declare the topics whose messages may be lost, or put a //deliverylint:notify comment above
-// their handler:
+// If it is acceptable to lose the messages of a topic, put a //deliverylint:notify comment above
+// the topic's handler, or declare the topic as best-effort in .deliverylint.yml:
 //
 //	topics:
 //	  positions: {delivery: best-effort, reason: sent every second}
 //
-// With "delivery: required", the ignored failure of a secondary write is reported too.
+// If you declare a topic with "delivery: required", the rule is stricter: it also reports a
+// handler that completes its main work but ignores the failure of an additional write.
 //
 // # Limits
 //
-// It is correct to acknowledge a duplicate, an undecodable message, or one that was stored for a
-// retry. "deliverylint -sites" gives the reason for each acknowledgement that is not reported.
+// The rule does not report the acknowledgement of a duplicate, of a message that cannot be
+// decoded, or of a message that was stored for a later retry. "deliverylint -sites" gives the
+// reason for each acknowledgement that is not reported.
 //
-// A handler is not checked if the rule cannot follow a message to its acknowledgement. That happens
-// with a shared pool of workers, with another loop that acknowledges, and after a recovered panic.
-// The acknowledgement mode is known only if the consumer's options are constants.
+// A handler is not checked if the rule cannot trace a message from its delivery to its
+// acknowledgement. That happens when messages go to a shared worker pool, when a separate loop
+// acknowledges them, and when the handler recovers from a panic. The rule can tell whether a
+// consumer acknowledges automatically only if the consumer's options are constants.
 //
-// A timeout or a shutdown is reported only in plain cases, in which the handler does nothing about
-// it but log and acknowledge. Other cases are not checked.
+// When a timeout or a shutdown interrupts the work, the rule reports the handler only if it does
+// nothing but log the error and acknowledge the message. A handler that does anything else in
+// that situation is not checked.
 //
-// "deliverylint -unknown" lists the code that was not checked. Make sure that a failure there
-// leads to a redelivery or a dead letter.
+// "deliverylint -unknown" lists the code that was not checked. Read that code, and make sure that
+// a failed message is redelivered or goes to a dead-letter queue.
 //
-// The rule assumes that a row which is inserted before the acknowledgement holds the message for
-// later. It also assumes that an HTTP request does not matter if its error is discarded.
+// If a handler inserts a row before it acknowledges, the rule assumes that the row stores the
+// message for later processing. If a handler discards the error of an HTTP request, the rule
+// assumes that the request is optional.
 package earlyack

@@ -2,7 +2,7 @@
 // inbox tables that are not maintained.
 //
 // An outbox is a table of unsent events. Its relay publishes each row, then marks or deletes it.
-// It must lose none, even if any of its instances crashes.
+// The relay must not lose an event, even if it crashes.
 //
 //	if _, err := o.db.ExecContext(ctx, `DELETE FROM outgoing_events WHERE id = $1`, id); err != nil {
 //		return err
@@ -22,12 +22,13 @@
 //	return tx.Commit()
 //
 // The categories mark-before-confirm, no-relay and lock-ends-early are on by default. For the
-// others, add "outboxrelay: on" under rules in the settings.
+// others, add "outboxrelay: on" under "rules" in the settings.
 //
 // # Categories
 //
-// not-locked: two instances of a relay can publish the same rows. No lock, lease or leader
-// election lasts until the rows are marked as sent. A mutex covers only one process.
+// not-locked: two instances of a relay can publish the same rows. The relay holds no lock, lease
+// or leadership from the time it selects the rows until it marks them as sent. A mutex is not
+// enough, because it works only within one process.
 //
 //	row := o.db.QueryRowContext(ctx, `SELECT id, payload FROM outgoing_events ORDER BY id LIMIT 1`)
 //
@@ -35,48 +36,55 @@
 //
 //	row := tx.QueryRowContext(ctx, `SELECT id, payload FROM outgoing_events ORDER BY id LIMIT 1 FOR UPDATE`)
 //
-// lock-ends-early: a relay locks its rows, but the lock ends before they are sent or claimed,
-// so two instances send the same rows. A row lock outside a transaction ends with its statement.
-// Settings, comments and baselines that name not-locked cover these findings too.
+// lock-ends-early: a relay locks its rows, but the lock ends before they are sent or claimed, so
+// two instances send the same rows. Outside a transaction, a row lock is released as soon as its
+// statement ends. A setting, ignore comment or baseline entry for not-locked also applies to this
+// category.
 //
-// Instead, select, send and mark the rows in one transaction, or claim them before it ends.
+// Instead, select, send and mark the rows in one transaction. Alternatively, update the rows to
+// claim them before the transaction ends.
 //
 // mark-before-confirm: an outbox row can be marked as sent although its publish has not
 // succeeded. The relay never selects it again, so the event is lost.
 //
-// The mark may come first only if a failed publish rolls it back. A relay that reserves a row
-// before the publish must let the reservation expire, or a crash loses the event.
+// A relay may mark a row before publishing it only if a failed publish rolls the mark back. If a
+// relay reserves a row before publishing it, the reservation must expire. Otherwise a crash loses
+// the event.
 //
-// If a generated relay marks the row because your publisher hides an error, or does not wait for
-// the broker, the finding is in that publisher.
+// A relay that deliverylint generated marks a row when your publisher reports success. If your
+// publisher hides an error, or does not wait for the broker, the finding points to the publisher.
 //
-// A relay also loses the event if one failed send gives the row a state, such as "failed", that no
-// query selects and no code resets. Keep the row waiting until its last attempt. Giving it up at once
-// is right for a malformed payload, a disabled endpoint or a 4xx answer, and is not reported.
+// A relay also loses an event if it sets the row to a state such as "failed" after one failed
+// send, and no code ever selects or resets rows in that state. Keep the row pending until the
+// last attempt has failed. The rule does not report a relay that gives up immediately on a
+// malformed payload, a disabled endpoint or a 4xx response, because a retry would not help.
 //
-// A publish of core NATS, or of AMQP without publisher confirms, succeeds before the broker has
-// the message. Before the mark, wait for the confirm, or use JetStream or a checked Flush. A Kafka
-// producer that waits for no acknowledgement is reported once, as publishunconfirmed/no-acks.
+// With core NATS, or with AMQP without publisher confirms, a publish call succeeds before the
+// broker has the message. With AMQP, wait for the confirmation before you mark the row. With
+// NATS, use JetStream, or call Flush and check its error. A Kafka producer that waits for no
+// acknowledgement is reported only once, as publishunconfirmed/no-acks.
 //
-// cursor-gap: a reader resumes after the last ID or time that it saw, and so can skip rows.
-// IDs and times are assigned before the commit, so row 7 can appear after row 8 has been
-// read.
+// cursor-gap: a reader resumes after the last ID or time that it saw, and so can skip rows. The
+// database assigns IDs and timestamps before the commit, so row 7 can become visible after the
+// reader has already read row 8.
 //
-// Instead, mark or delete each row that was sent, and select the others.
+// Instead, mark or delete each row that was sent, and select all rows that are still unsent.
 //
-// no-relay: events are stored in an outbox, but never sent. No program starts the relay, or
-// the relay selects rows in another state than the one in which they are inserted.
+// no-relay: events are stored in an outbox, but never sent. Either no program starts the relay,
+// or new rows are inserted with a state that the relay's query does not select.
 //
 // Instead, start the relay with the program, and check that its query selects new rows:
 //
 //	// In a goroutine that main starts, with the publisher for your broker:
 //	return outbox.NewRelay(db, outbox.NewNATS(js)).Run(ctx)
 //
-// For a generated outbox, the finding is at the call that stores an event, and names the call
-// that is missing. If another service sends the rows, give the table the role "cdc".
+// For an outbox that deliverylint generated, the finding points to the call that stores an event,
+// and tells you which call is missing. If another service sends the rows, declare the table with
+// "role: cdc" (change data capture) under "tables" in .deliverylint.yml.
 //
-// An outbox of your own may have its relay in another repository. So if nothing here reads its
-// table, it is reported only if the settings or a flag such as -also name this rule or category.
+// If you wrote the outbox yourself, its relay may be in another repository. So by default, the
+// rule does not report your outbox when no code in this repository reads its table. To get that
+// finding, turn on this rule or category by name, in the settings or with a flag such as -also.
 //
 // no-prune: nothing in the repository deletes the rows of an outbox or inbox, so the table
 // grows without limit. Each table is reported once.
@@ -89,54 +97,69 @@
 //
 // Instead, keep the rows longer than the broker keeps the messages.
 //
-// no-lease: a worker claims a job by a state that no statement selects or resets. After a crash, the job
-// stays in that state. If the work is a publish or a known handler, this is mark-before-confirm.
-// If the table is an inbox, checkthenact reports it.
+// no-lease: a worker claims a job by setting a state that no statement selects or resets. After a
+// crash, the job stays in that state forever. If the worker publishes a message or calls a known
+// message handler, the bug is reported as mark-before-confirm instead. If the table is an inbox,
+// the rule checkthenact reports the bug.
 //
 // Instead, store the time of the claim, and release old claims periodically.
 //
 // overtaking: a relay gives its messages a key, but goes on to the next row after a failed publish. A later
 // event with that key then arrives before the failed one.
 //
-// Instead, end the batch, or skip the later rows of that key.
+// Instead, stop the batch after a failed publish, or skip the later rows that have the same key.
 //
 // # How to fix
 //
-// A relay may reserve rows and commit before it publishes them, if the reservation expires
-// or a job resets stale reservations. "deliverylint scaffold outbox" generates a relay that
-// also keeps the events of each key in order.
+// A relay does not have to keep a transaction open while it publishes. It can reserve rows,
+// commit, and then publish them, as long as the reservations expire or a job resets stale
+// reservations. "deliverylint scaffold outbox" generates a relay for you. The generated relay
+// also keeps events with the same key in order.
 //
-// With -fix -unsafe-fixes, a literal query gets FOR UPDATE SKIP LOCKED if the relay already
-// selects, publishes and marks in one transaction. Instances then publish different rows
-// concurrently, so events with one key can overtake each other.
+// The automatic fix needs -fix -unsafe-fixes. It adds FOR UPDATE SKIP LOCKED to the relay's
+// query. It is offered only if the query is a string literal, and the relay already selects,
+// publishes and marks its rows in one transaction. After the change, several instances can
+// publish different rows at the same time, so events with the same key can arrive out of order.
 //
 // # Settings
 //
-// A relay polls a table, sends the rows to a broker or as webhooks, email or SMS, and marks them.
-// Its table may have any name if the relay does nothing else. If it does more, it must claim
-// rows, count attempts or record their delivery, and the names of the table or its columns must
-// suggest messages, as "payload" and "recipient" do.
+// The rule recognizes a relay without any settings. It looks for code that polls a table, sends
+// the rows, and marks them. The rows may go to a broker, or be sent as webhooks, email or SMS. If
+// the code does nothing else, the table may have any name.
 //
-// List other outboxes under "outbox.tables". Under "tables", the role "cdc" says that change data
-// capture delivers the rows, and the roles "log" and "state" say that old rows are kept on
-// purpose. If a topic's delivery is declared "best-effort" or "repaired", its rows may be
-// marked before the publish.
+// Code that also does other work counts as a relay only if two conditions hold. First, the code
+// claims rows, counts attempts or records deliveries. Second, the name of the table or of its
+// columns suggests messages, such as "payload" or "recipient".
+//
+// If the rule does not recognize your outbox, list its table under "outbox.tables" in
+// .deliverylint.yml.
+//
+// Under "tables" in the same file, you can give a table a role. Use "role: cdc" if change data
+// capture delivers the rows. Use "role: log" or "role: state" if you keep old rows on purpose.
+//
+// Under "topics", you can declare a topic with "delivery: best-effort" (losing a message is
+// acceptable) or "delivery: repaired" (another system makes up for a lost message). The rule then
+// allows a relay to mark the rows for that topic before it publishes them.
 //
 // # Limits
 //
-// A relay is reported only if its code shows the bug. If the bug is merely possible, the relay is
-// not checked: it has no finding, but it is not safe either. For example, a caller may hold the
-// lock, or a mark after a failed publish may be the deliberate end of the last attempt.
+// A relay is reported only if its code clearly shows the bug. If the rule cannot tell, it counts
+// the relay as not checked: there is no finding, but the relay may still have the bug. For
+// example, a relay may take no lock because its caller holds one. Or a relay may deliberately
+// mark a row after a failed publish, because that was the last attempt.
 //
-// "deliverylint -unknown" lists such relays, each with its reason. Read them, and make sure that a
-// row counts as sent only after the broker has confirmed it.
+// "deliverylint -unknown" lists the relays that were not checked, and gives the reason for each.
+// Read their code, and make sure that a row is marked as sent only after the broker has confirmed
+// the message.
 //
-// A relay is not recognized if its rows reach the sender through a channel. Rows that look like
-// messages are then listed as not checked. The tables of a job library are skipped.
+// The rule does not recognize a relay that passes its rows through a Go channel to the code that
+// sends them. If the rows look like messages, they are listed as not checked. The rule skips
+// tables that belong to a job queue library.
 //
-// Deployments and other repositories are not read. If only one instance ever runs, or an
-// external job prunes the table, say so in an ignore comment.
+// The rule does not read deployment configuration or other repositories. If only one instance of
+// the relay ever runs, or an external job deletes old rows, suppress the finding with an ignore
+// comment that says so.
 //
-// A mark is safe only if it is traced to the key of the selected row, so keep the table's
-// migration in the repository.
+// To verify that a relay marks the same row that it selected, the rule needs to know the key of
+// the table. So keep the migration that creates the table in the repository.
 package outboxrelay

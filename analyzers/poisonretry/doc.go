@@ -19,51 +19,59 @@
 //		"x-dead-letter-exchange": "", "x-dead-letter-routing-key": "returns.failed",
 //	})
 //
-// All categories are off by default. To turn them on, add
-// "poisonretry: on" under rules in the settings.
+// All categories are off by default. To turn them on, add "poisonretry: on" under "rules" in
+// .deliverylint.yml.
 //
 // # Categories
 //
-// unbounded: a message that can never succeed is retried forever. After a failure that the
-// message itself can cause, such as a decoding error, it is requeued or retried in a loop,
-// and neither the code nor the broker counts the attempts.
+// unbounded: a message that can never succeed is retried forever. The handler requeues the
+// message, or retries it in a loop, after a failure that the message itself can cause, such as a
+// decoding error. Neither the code nor the broker counts the attempts.
 //
-// A message that cannot be decoded may also be rejected at once, without requeueing it.
+// Retrying never helps a message that cannot be decoded. So you do not have to count the attempts
+// for such a message: you can reject it on the first failure, without requeueing it.
 //
-// loses-place: a failed message is published again to the end of its topic, so newer
-// messages overtake it. This is reported if the copy keeps its partition key or the topic
-// is declared as ordered.
+// loses-place: a failed message is published again to the end of its topic, so newer messages
+// overtake it. The rule reports this if the republished message keeps its partition key, or if
+// the settings declare the topic as ordered.
 //
 // Instead, retry a fixed number of times before you read the next message.
 //
-// republish-not-atomic: a message that is retried by publishing a copy can be lost or
-// doubled. It can be lost if the original is acknowledged before the broker has confirmed
-// the copy. It is doubled if the original is never acknowledged.
+// republish-not-atomic: a message that is retried by publishing a copy can be lost or duplicated.
+// The message can be lost if the handler acknowledges the original before the broker has
+// confirmed the copy. The message is duplicated if the handler never acknowledges the original.
 //
-// Instead, wait for the confirmation, and then acknowledge the original. An AMQP channel
-// confirms messages only after a call of ch.Confirm(false).
+// Instead, wait until the broker confirms the copy, and then acknowledge the original. An AMQP
+// channel sends confirmations only after you call ch.Confirm(false).
 //
 // # How to fix
 //
-// On a queue with a delivery limit, requeue with d.Reject(true): since RabbitMQ 4.3, a Nack
-// does not count toward the limit. A dead-letter exchange alone does not limit retries,
-// because a requeued message never goes there.
+// On a queue with a delivery limit, requeue a message with d.Reject(true) rather than with Nack.
+// Since RabbitMQ 4.3, a Nack does not count toward the limit. A dead-letter exchange alone does
+// not limit retries, because a requeued message never goes to that exchange.
 //
-// With -fix -unsafe-fixes, an AMQP or JetStream message that cannot be decoded is rejected
-// instead of requeued. The broker discards it unless a dead letter is configured.
+// The automatic fix needs -fix -unsafe-fixes. It changes an AMQP or JetStream handler so that it
+// rejects a message that cannot be decoded, instead of requeueing it. The broker discards the
+// rejected message unless you have configured a dead-letter queue.
 //
 // # Settings
 //
-// If a topic is declared with "ordered: true", loses-place is also reported for messages
-// without a key, and for copies that go to a retry topic. With "ordered: false" it is not
-// reported. If the topic's delivery is "best-effort" or "repaired", the original may be
-// acknowledged before its copy is confirmed.
+// You can describe each topic under "topics" in .deliverylint.yml. If a topic has "ordered:
+// true", the rule reports loses-place in two more cases: when the message has no key, and when
+// the copy goes to a separate retry topic. If a topic has "ordered: false", the rule never
+// reports loses-place for it.
+//
+// You can also declare a topic with "delivery: best-effort" (losing a message is acceptable) or
+// "delivery: repaired" (another system makes up for a lost message). The rule then allows a
+// handler to acknowledge the original before the broker has confirmed the copy.
 //
 // # Limits
 //
-// A retry is not checked if a limit may be set outside the Go code, as with SQS, Pub/Sub
-// and an AMQP queue that the code does not declare, or if only some kinds of error are retried.
+// A retry is not checked if its limit may be configured outside the Go code. That applies to SQS,
+// to Pub/Sub, and to any AMQP queue that the code does not declare. A retry is also not checked
+// if the handler retries only some kinds of error.
 //
-// Handlers that retry by returning an error or by not acknowledging are not checked. A copy is
-// recognized only if it has the unchanged body of the original.
+// The rule does not check handlers that cause a retry by returning an error or by not
+// acknowledging the message. It recognizes a republished message as a copy only if the body is
+// the same as in the original.
 package poisonretry

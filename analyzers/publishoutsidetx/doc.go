@@ -1,8 +1,8 @@
 // Package publishoutsidetx reports messages that are not published atomically with the database
 // change they describe.
 //
-// A database and a broker cannot commit together. In either order, a crash or failure can leave
-// a change without its event, or an event for a change that never happened.
+// A database and a broker cannot commit together. Whichever comes first, a crash or failure can
+// leave a change without its event, or an event for a change that never happened.
 //
 //	if err := tx.Commit(); err != nil {
 //		return err
@@ -22,11 +22,11 @@
 //
 // # Categories
 //
-// after-commit: a message is published after the transaction commits. A crash or broker outage
-// in between loses the event.
+// after-commit: a message is published after the transaction commits. If the process crashes
+// after the commit, or the broker is down, the event is lost.
 //
-// dual-write: a message is published after a write that is in no transaction. A crash or broker
-// outage in between keeps the write and loses the event.
+// dual-write: a message is published after a write that is in no transaction. If the process
+// crashes after the write, or the broker is down, the write remains but the event is lost.
 //
 //	if _, err := o.db.ExecContext(ctx, `INSERT INTO payments (id, account, cents) VALUES ($1, 'shop', 100)`, id); err != nil {
 //		return err
@@ -41,8 +41,9 @@
 //	}
 //	return tx.Commit()
 //
-// before-write: a message is published before the write that it describes, which may then fail. This
-// category is off by default, because a later write is often unrelated.
+// before-write: a message is published before the write that it describes, which may then fail.
+// This category is off by default, because a write that follows a publish is often unrelated to
+// the message.
 //
 //	if err := o.pub.OrderPaid(ctx, id); err != nil {
 //		return err
@@ -69,19 +70,23 @@
 //
 // # How to fix
 //
-// "deliverylint scaffold outbox" generates the table and the relay. A job queue in the same
-// database can serve as the outbox too, if the job is inserted in the transaction, as by
-// River's InsertTx.
+// "deliverylint scaffold outbox" generates the outbox table and the relay. A job queue in the
+// same database can also serve as the outbox. In that case, insert the job in the same
+// transaction as the change, for example with River's InsertTx.
 //
-// Moving the publish before the commit is no fix, because the commit can still fail. Neither
-// is marking the row when the publish fails, because that code does not run after a crash.
+// Moving the publish before the commit does not fix the bug, because the commit can still fail.
+// Flagging the row for a retry when the publish fails does not fix it either, because after a
+// crash the code that sets the flag never runs.
 //
-// The fix stores the event through the transaction of the change. It uses your own outbox or
-// job queue, and otherwise generates an outbox and starts its relay.
+// The automatic fix stores the event in the same transaction as the change. It uses your existing
+// outbox or job queue. If you have neither, it generates an outbox and adds the code that starts
+// the relay.
 //
 // # Settings
 //
-// Declare the topics that may be lost, and an outbox whose relay runs elsewhere:
+// In .deliverylint.yml, declare a topic as best-effort if it is acceptable to lose its messages.
+// If another system, such as Debezium, sends the rows of your outbox, list the table under
+// "outbox.tables" and give it the role "cdc" (change data capture) under "tables":
 //
 //	topics:
 //	  presence.*: {delivery: best-effort, reason: clients poll every minute}
@@ -92,14 +97,17 @@
 //
 // # Limits
 //
-//   - A send on a channel counts as a publish if its receiver publishes. The value is not traced
-//     to that message.
-//   - A publish is not reported if a redelivery, a polling loop or the next run of a job sends
-//     it again. "deliverylint -sites" gives the reason for each publish that is not reported.
-//   - Polling loops and relays are found only in the service and its shared modules. An outbox
-//     whose relay runs elsewhere is recognized by its name and columns, such as those of Debezium's
-//     router. If yours is not, list it under "outbox.tables".
-//   - Names can suggest that a message is optional. If it is not, declare its topic with
-//     "delivery: required".
-//   - If a transaction is passed in an unusual way, such as in a map, the code is not checked.
+//   - A send on a Go channel counts as a publish if the code that receives from the channel
+//     publishes a message. The rule does not check that the sent value ends up in that message.
+//   - A publish is not reported if a lost message would be sent again by a redelivery, a polling
+//     loop or the next run of a job. "deliverylint -sites" gives the reason for each publish that
+//     is not reported.
+//   - The rule looks for polling loops and relays only in the service and its shared modules. If
+//     the relay runs elsewhere, the rule recognizes the outbox by its table name and column
+//     names, such as the columns that Debezium's outbox event router uses. If the rule does not
+//     recognize your outbox, list the table under "outbox.tables".
+//   - The rule may skip a publish if the message's name suggests that losing it is acceptable,
+//     such as a Slack notification or a password reset link. If such a message must not be lost,
+//     declare its topic with "delivery: required".
+//   - Code that passes a transaction in an unusual way, such as in a map, is not checked.
 package publishoutsidetx

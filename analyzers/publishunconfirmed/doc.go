@@ -1,8 +1,8 @@
 // Package publishunconfirmed reports publishes whose failure goes unnoticed.
 //
-// A publish has succeeded only when the broker confirms that it has stored the message.
-// Many clients return earlier, some by default. The program then acknowledges its input
-// or marks its outbox row although the message was lost.
+// A publish has succeeded only when the broker confirms that it has stored the message. Many
+// clients can return before that, and some do so by default. The program may then acknowledge an
+// incoming message, or mark an outbox row as sent, although the published message was lost.
 //
 //	w := &kafka.Writer{Addr: addr, Topic: "parcels", BatchSize: 1} // waits for no acknowledgement
 //	defer w.Close()
@@ -14,8 +14,8 @@
 //	defer w.Close()
 //	return w.WriteMessages(ctx, kafka.Message{Value: parcel})
 //
-// Only no-acks is on by default. To turn on the others, add
-// "publishunconfirmed/*: on" under rules in the settings.
+// Only the category no-acks is on by default. To turn on the others, add "publishunconfirmed/*:
+// on" under "rules" in .deliverylint.yml.
 //
 // # Categories
 //
@@ -27,11 +27,12 @@
 // logged-error: the error of a publish is logged, and the function continues as if it had
 // succeeded. Nothing sends the message again.
 //
-// Instead, keep the messages, and return the error.
+// Instead, keep the unsent messages so that they can be sent again, and return the error.
 //
-// no-acks: a Kafka producer waits for no acknowledgement, so it reports success for
-// messages that the broker never stored. This is the default for a kafka-go Writer literal,
-// though not for NewWriter. The setting is reported once, not at each publish.
+// no-acks: a Kafka producer waits for no acknowledgement, so it reports success for messages that
+// the broker never stored. In kafka-go, this is the default when you create a Writer with a
+// struct literal, but not when you call NewWriter. The rule reports the producer's configuration
+// once, not at each publish.
 //
 // no-confirms: an AMQP channel is not in confirm mode, or its confirms are never read. A nil
 // error then means only that the message was written to the socket.
@@ -58,7 +59,8 @@
 // unawaited: the future that a publish returns is discarded, or is awaited only by a goroutine
 // after the function has reported success.
 //
-// Instead, wait for it before you report success, as with the Get method of a Pub/Sub result.
+// Instead, wait for the future before you report success. With Google Pub/Sub, for example, call
+// the Get method of the publish result.
 //
 // no-flush: main, or the function that owns a buffering client, returns right after a
 // publish without flushing the client. The message may never leave the buffer.
@@ -72,45 +74,58 @@
 //
 // buffer-full: a message is dropped whenever the producer cannot take it at once.
 //
-// Instead, wait for room, and return an error if you give up.
+// Instead, wait until the producer's buffer has room. If you stop waiting, return an error.
 //
-// transient: an AMQP message without a DeliveryMode goes to a classic queue that the module declares
-// durable. After a restart of the broker, the queue is there but the message is not, even if it was confirmed.
+// transient: an AMQP message without a DeliveryMode goes to a classic queue that the module
+// declares durable. When the broker restarts, the queue survives but the message is lost, even if
+// the broker had confirmed it.
 //
 // Instead, set DeliveryMode to amqp.Persistent, or to amqp.Transient if the message may be
 // lost.
 //
 // # How to fix
 //
-// The publishers that "deliverylint scaffold outbox" generates wait for the broker. A client call
-// that stores its message in such an outbox is safe.
+// The publishers that "deliverylint scaffold outbox" generates wait for the broker's
+// confirmation. So the rule does not report a client call that stores its message in the
+// generated outbox.
 //
-// For no-acks, the fix makes the producer wait for all in-sync replicas. It needs
-// -fix -unsafe-fixes, since a publish then takes longer and has new errors. It declines for a
-// kafka-go writer with Async, whose callers would still get no error: turn that option off too.
-// For transient, a safe fix sets DeliveryMode, so the broker writes each message to disk.
-// The other categories need a decision about the failed message, so they have no fix.
+// For no-acks, the automatic fix makes the producer wait for all in-sync replicas. It needs -fix
+// -unsafe-fixes, because a publish then takes longer and can return new errors. There is no
+// automatic fix for a kafka-go writer that has Async set, because its callers would still get no
+// error. For such a writer, set RequiredAcks and turn off Async yourself.
+//
+// For transient, the automatic fix needs only -fix. It sets DeliveryMode so that the broker
+// writes each message to disk.
+//
+// The other categories have no automatic fix, because you must decide what should happen to a
+// message whose publish failed.
 //
 // # Settings
 //
 //	topics:
 //	  presence.*: {delivery: best-effort, reason: clients poll every minute}
 //
-// A publish is not reported if its topic's delivery is declared "best-effort" or
-// "repaired". A producer's configuration is not reported if that holds for all of its
-// topics. With "delivery: required", a publish is reported even in the cases that the
-// next section lists.
+// In .deliverylint.yml, you can declare a topic with "delivery: best-effort" (losing a message is
+// acceptable) or "delivery: repaired" (another system makes up for a lost message). The rule does
+// not report a publish to such a topic. It also does not report the configuration of a producer
+// that publishes only to such topics.
+//
+// If you declare a topic with "delivery: required", the rule reports a publish to that topic even
+// in the cases that are listed under Limits.
 //
 // # Limits
 //
-// These publishes are not checked, and -unknown lists them:
+// The following publishes are not checked. "deliverylint -unknown" lists them.
 //
-//   - Core NATS, Redis Pub/Sub, MQTT with QoS 0 and other sends that cannot be confirmed.
-//   - Messages whose names suggest logs or telemetry, or that a relay or a timer sends again.
-//   - A publish after a database write whose error is logged, which publishoutsidetx checks.
+//   - Publishes that the broker cannot confirm, such as those with core NATS, Redis Pub/Sub, or
+//     MQTT with QoS 0.
+//   - Messages whose names suggest logs or telemetry.
+//   - Messages that a relay or a timer sends again.
+//   - A publish that follows a database write, if the error of the publish is logged. The rule
+//     publishoutsidetx checks that case.
 //
-// A publish is not checked if the results go to a callback or a shared channel, or if the
-// client's options are not constants. The rule does not check the broker's own durability,
-// such as replica counts or queues that are not durable. A transient message is not reported
-// if its exchange or queue has a name that is computed from run-time data.
+// A publish is also not checked if its result goes to a callback or a shared channel, or if the
+// client's options are not constants. The rule does not check the broker's own durability
+// settings, such as the number of replicas or whether a queue is durable. The category transient
+// is not reported if the name of the exchange or queue is computed at run time.
 package publishunconfirmed
