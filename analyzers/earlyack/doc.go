@@ -13,7 +13,7 @@
 //
 // Instead, acknowledge last. After a failure, nack or return the error:
 //
-//	err = p.keep(ctx, string(msg.Data())) // keep is safe to repeat
+//	err = p.keep(ctx, string(msg.Data())) // keep is idempotent
 //	if err != nil {
 //		log.Print(err)
 //		if err := msg.NakWithDelay(retryDelay); err != nil {
@@ -55,7 +55,7 @@
 //
 // Instead, return the error, or give the message back to the broker:
 //
-//	if err := p.keep(ctx, string(data)); err != nil { // keep is safe to repeat
+//	if err := p.keep(ctx, string(data)); err != nil { // keep is idempotent
 //		return fmt.Errorf("storing the parcel: %w", err) // the caller is set up to retry after a delay
 //	}
 //	return nil

@@ -39,6 +39,18 @@ func TestGuide(t *testing.T) {
 	sh.passesEarlierTests("testdata/v17/guide")
 }
 
+// TestReproducing runs the tests of docs/testing/reproducing.md, which must fail as that page shows.
+func TestReproducing(t *testing.T) {
+	t.Parallel()
+	const page = "../../docs/testing/reproducing.md"
+	sh := newUser(t)
+	sh.initModule("example.com/wallets")
+	sh.install("kafkatest")
+	write(t, filepath.Join(sh.dir, "credit_test.go"), strings.Join(samples(t, page, "go"), "\n"))
+	sh.expect("DELIVERYTEST_RECORD=1 go test -run /recorded", "", 0)
+	sh.expectFailure("go test", strings.Join(samples(t, page, "text"), ""))
+}
+
 // TestReadme runs the README's test on the code of its last bug, and then on its fix.
 func TestReadme(t *testing.T) {
 	t.Parallel()

@@ -24,7 +24,7 @@ A major version newer than those listed is assumed to behave like its predecesso
 [judged by their API](../about/limits.md#libraries-outside-the-catalog); to describe one, see
 [Adding a library](adding-a-library.md). The [generated outbox](../linter/outbox-and-inbox.md#an-outbox-that-you-call) supports a shorter list.
 [The catalog](../../internal/know/catalog/libraries) has the packages and functions that are covered in each module.
-A call is not checked if its method may send, acknowledge or write, and the catalog has no entry for it.
+If the catalog lacks a method that may publish, acknowledge or write, the summary counts its calls as not checked.
 
 For gorm.io/gen, bob and Spanner, a write is recognized, but its columns and conditions are not read. Duplicates, out-of-order messages
 and outbox rows are therefore not checked there.

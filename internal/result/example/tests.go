@@ -28,7 +28,7 @@ func Tests() []Test {
 		{finding.ConfirmationTest, "a publish that fails unnoticed"},
 		{finding.AcknowledgementTest, "a consumer that loses a message"},
 		{finding.DuplicateTest, "a handler that applies a message twice"},
-		{finding.OrderTest, "a handler that lets an out-of-order message win"},
+		{finding.OrderTest, "a handler that lets an old message win"},
 	}
 }
 

@@ -40,7 +40,7 @@ func (p *Parcels) Run(ctx context.Context, ch *amqp091.Channel, queue string) er
 	}
 	for d := range deliveries {
 		//example:begin ack/amqp
-		// For each delivery, with autoAck off. The work is safe to repeat.
+		// For each delivery, with autoAck off. The work is idempotent.
 		if err := p.keepOrRefuse(ctx, string(d.Body)); err != nil { // waits out an outage, and refuses only invalid data
 			log.Print(err)
 			if err := d.Reject(false); err != nil { // moves it to the other queue

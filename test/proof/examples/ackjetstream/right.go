@@ -41,7 +41,7 @@ func (p *Parcels) Run(ctx context.Context, consumer jetstream.Consumer) error {
 		}
 		//example:begin ack/jetstream
 		//example:begin earlyack:right
-		err = p.keep(ctx, string(msg.Data())) // keep is safe to repeat
+		err = p.keep(ctx, string(msg.Data())) // keep is idempotent
 		//example:end
 		if isInvalid(err) { // no retry helps, and such messages would fill MaxAckPending
 			_, err = js.Publish(ctx, "parcels.dead-letter", msg.Data()) // a stream stores this subject

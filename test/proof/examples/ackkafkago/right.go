@@ -18,7 +18,7 @@ func (p *Parcels) consume(ctx context.Context, reader *kafka.Reader) error {
 		if err != nil {
 			return err
 		}
-		err = p.keep(ctx, string(msg.Value)) // keep is safe to repeat
+		err = p.keep(ctx, string(msg.Value)) // keep is idempotent
 		for err != nil && !isInvalid(err) {  // retry in place: the next commit would cover this message
 			if ctx.Err() != nil {
 				return err

@@ -28,7 +28,7 @@ func (p *Parcels) Run(ctx context.Context, client *kgo.Client) error {
 			return err
 		}
 		//example:begin ack/kafka
-		// Automatic commits are off. The work is safe to repeat.
+		// Automatic commits are off. The work is idempotent.
 		//example:begin earlyack/out-of-order:right
 		for _, r := range fetches.Records() {
 			if err := p.keepOrRefuse(ctx, string(r.Value)); err != nil { // waits out an outage, and refuses only invalid data

@@ -16,7 +16,7 @@ func (p *Parcels) ConsumeClaim(session sarama.ConsumerGroupSession, claim sarama
 	// In ConsumeClaim. A rebalance cancels ctx, and the partition's next owner starts after the last mark.
 	ctx := session.Context()
 	for msg := range claim.Messages() {
-		err := p.keep(ctx, string(msg.Value)) // keep is safe to repeat
+		err := p.keep(ctx, string(msg.Value)) // keep is idempotent
 		for err != nil && !isInvalid(err) {   // retry in place: the next mark would cover this message
 			if ctx.Err() != nil {
 				return err

@@ -14,7 +14,7 @@ import (
 // Run consumes until ctx is done.
 func (p *Parcels) Run(ctx context.Context, rdb *redis.Client) error {
 	//example:begin ack/left-pop
-	for { // at the start, take back all unfinished messages; their work is safe to repeat
+	for { // at the start, take back all unfinished messages; their work is idempotent
 		if err := rdb.LMove(ctx, "{parcels}:busy", "parcels", "RIGHT", "LEFT").Err(); errors.Is(err, redis.Nil) {
 			break
 		} else if err != nil {

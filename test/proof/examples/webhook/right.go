@@ -15,7 +15,7 @@ func (p *Parcels) handleWebhook(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	//example:begin ack/response
-	// keep is safe to repeat. For slow work, store the request here and let a worker do the rest.
+	// keep is idempotent. For slow work, store the request here and let a worker do the rest.
 	if err := p.keep(r.Context(), string(body)); err != nil {
 		log.Print(err)
 		http.Error(w, "try again later", http.StatusInternalServerError)
