@@ -101,7 +101,8 @@ func (p *Process) Step(name string, call func() error) error {
 // writes, as a POST does, its response is a second operation, which the test can drop. The path,
 // query and body of a write become part of the final state if handler responds with a success. A
 // request that repeats an idempotency key gets the response to the first request with that key, and
-// has no effect. Of several PUT or DELETE requests to one URL, only the last request counts.
+// has no effect. If its path or its fields differ from that request's, it gets the status 422. Of
+// several PUT or DELETE requests to one URL, only the last request counts.
 //
 // Each new process calls Start and so gets a new handler. If the handler has data that must survive
 // a crash of the service, keep the data in a [State].

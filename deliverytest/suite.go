@@ -56,7 +56,7 @@ func (s Service[M]) test(t *testing.T, method plan.Method, messages []M) {
 	if err != nil {
 		t.Fatal(test.Hide(err.Error()))
 	}
-	if !judgeAll(t, test, test.NewJudge(s.accepted, sources.Locate), scenarios) {
+	if !judgeAll(t, test, test.NewJudge(sources.Locate), scenarios) {
 		return
 	}
 	var note string
@@ -120,6 +120,7 @@ func (s Service[M]) spec(method plan.Method, messages []M, database *op.Database
 		Ignore:      s.Ignore,
 		DeadLetters: s.DeadLetters,
 		StopAt:      s.StopAt,
+		Accepted:    s.accepted,
 		Timeout:     s.Timeout,
 		Attempts:    s.Attempts,
 		Database:    &database.Backend,

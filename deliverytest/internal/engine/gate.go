@@ -180,15 +180,11 @@ func (r *run) decideHTTP(through *Process, o op.Operation) decision {
 		if response.Remark != "" {
 			r.trace.Operation(p.name, response.Remark, "")
 		}
-		switch {
-		case response.Outcome == op.Stored:
+		if response.Outcome == op.Stored {
 			row := state.RequestRow(o.HTTP.Params, o.HTTP.Body)
 			r.requests = state.AddRequest(r.requests, state.Request{
 				Name: name, Resource: o.HTTP.Resource, Row: row, Volatile: o.HTTP.Volatile,
 			})
-		case response.Outcome == op.KeyReused && r.watch.Mode == idle.FaultFree:
-			r.giveUpLocked(judge.Misuse,
-				"two different requests of "+name+" have the same idempotency key, so the second has no effect")
 		}
 		return decision{verdict: verdict}
 	}

@@ -200,11 +200,7 @@ func (c testCase) run() (v verdict) {
 		}}
 		test.executeAhead(scenarios)
 	}
-	var accepted []judge.Acceptance
-	for _, what := range c.accept {
-		accepted = append(accepted, judge.Acceptance{What: what, Reason: "the test knows"})
-	}
-	j := test.NewJudge(accepted, nil)
+	j := test.NewJudge(nil)
 	selected := regexp.MustCompile(c.only)
 	for _, scenario := range scenarios {
 		if !selected.MatchString(scenario.Name()) {
@@ -246,6 +242,9 @@ func (c testCase) spec(m *fakeMachine) *Spec {
 		spec.Messages = append(spec.Messages, e.String())
 	}
 	spec.Shown = spec.Messages
+	for _, what := range c.accept {
+		spec.Accepted = append(spec.Accepted, judge.Acceptance{What: what, Reason: "the test knows"})
+	}
 	spec.Setup = func(p *Process) error {
 		client, addr := p.Attach(databaseBackend)
 		_, err := openDB(p.ctx, m, client, addr).insert("accounts", row{ID: "ann", Status: "new"})

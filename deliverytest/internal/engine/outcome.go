@@ -126,6 +126,7 @@ func (t *Test) executeOnce(scenario *plan.Scenario, share int) *execution {
 	e.Trace = r.trace
 	e.faults = r.faults.Clone()
 	e.deleted = r.deleted
+	e.KeyConflicts = r.keyConflicts
 	e.BeforeShifts = r.beforeShifts
 	e.hasRelayed = r.hasRelayed
 	e.hasExitedEarly = r.hasExitedEarly

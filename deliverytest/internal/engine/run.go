@@ -104,6 +104,8 @@ type run struct {
 	// deleted has a key for each delete that has succeeded, with the number of rows or keys that it
 	// has removed.
 	deleted map[deletion]int
+	// keyConflicts lists the idempotency keys that the service has sent with different requests.
+	keyConflicts []judge.KeyConflict
 	// beforeShifts holds the differences from the right state at each moment at which the engine has
 	// let time pass to give the service another chance.
 	beforeShifts [][]state.Difference

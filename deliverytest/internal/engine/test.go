@@ -41,6 +41,8 @@ type Spec struct {
 	// StopAt holds patterns for the topics whose messages must not reach the service's own
 	// consumers.
 	StopAt []string
+	// Accepted holds the test's calls of Accept, which tolerate known failures.
+	Accepted []judge.Acceptance
 	// Timeout limits each call of an in-process service, and the time for which a program may make
 	// no progress. If it is 0, the limit is 30 seconds for a call and 20 seconds for a program.
 	Timeout time.Duration
@@ -185,12 +187,12 @@ func (t *Test) planScenarios(makeFaultFreeRun func() error) (scenarios []*plan.S
 	return scenarios, append(notes, t.unusedSubscriptions), nil
 }
 
-// NewJudge returns a judge for the scenarios that [Test.Explore] has returned. accepted holds the
-// test's calls of Accept, and locate finds the source line of an operation or is nil.
-func (t *Test) NewJudge(accepted []judge.Acceptance, locate func(text string) string) *judge.Judge {
+// NewJudge returns a judge for the scenarios that [Test.Explore] has returned. locate finds the
+// source line of an operation, or is nil.
+func (t *Test) NewJudge(locate func(text string) string) *judge.Judge {
 	return &judge.Judge{
 		Method:         t.Method,
-		Accepted:       accepted,
+		Accepted:       t.Accepted,
 		AcksEarly:      t.AcksEarly,
 		FaultFree:      t.FinalState().Without(t.Ignores),
 		Locate:         locate,

@@ -29,6 +29,7 @@ func (j *Judge) advice(g *group) (lines []string) {
 				"or to store what was sent.",
 		}
 	}
+	lines = j.keyAdvice(g.Outcome)
 	// A timeout gets no Accept: its scenario has not finished, so accepting the timeout would hide
 	// any bug that the scenario could find.
 	if g.problem() != TimedOut {
@@ -156,6 +157,8 @@ func (j *Judge) usualFix(g *group) fault.Fix {
 	switch w := g.results[0]; {
 	case w.name == earlyAck:
 		return fault.Fix{Text: "acknowledge a message only after its work is stored", Rule: "earlyack"}
+	case j.keyAdvice(g.Outcome) != nil:
+		return fault.Fix{Text: "send the same request with each attempt, and to give each other request a key of its own", Rule: "effectunkeyed"}
 	case w.isInconclusive, w.name == string(RareExit):
 		return fault.Fix{}
 	case w.Kind == state.Reordered:

@@ -122,6 +122,11 @@ func (j *Judge) Decide(s *plan.Scenario, outcomes []*Outcome, pattern string) Ve
 		j.tolerated = addNew(j.tolerated, o.Tolerated...)
 		results, used := j.unaccepted(s, o)
 		j.used = addNew(j.used, used...)
+		for _, c := range o.KeyConflicts {
+			if i := slices.IndexFunc(j.Accepted, c.IsCoveredBy); i >= 0 {
+				j.used = addNew(j.used, j.Accepted[i])
+			}
+		}
 		for _, a := range used {
 			accepted = addNew(accepted, fmt.Sprintf("accepted %s: %s", a.What, a.Reason))
 		}

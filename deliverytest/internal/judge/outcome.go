@@ -25,6 +25,8 @@ type Outcome struct {
 	// SkippedDeletes names each delete, such as "DEL balance:*", that the fault has kept the service
 	// from making, but whose loss cannot show, because it removes nothing in the fault-free run.
 	SkippedDeletes []string
+	// KeyConflicts lists the idempotency keys that the service has sent with different requests.
+	KeyConflicts []KeyConflict
 	// Tolerated describes the differences that do not count as wrong results, each with the reason.
 	Tolerated []string
 	// Err is set if the scenario has ended without a final state to compare. It is usually a

@@ -81,11 +81,20 @@ const (
 	// Forwarded means that none of the service's own queues takes the message. The test assumes
 	// that the queue of another service takes the message, and counts the message as sent.
 	Forwarded
-
-	// KeyReused means that an HTTP request has had no effect, because an earlier request with
-	// different data has used the same idempotency key.
-	KeyReused
 )
+
+// A KeyReuse describes two different HTTP requests that have the same idempotency key.
+type KeyReuse struct {
+	// First is the name of the request that has used the key first, such as "POST pay.example/debits".
+	First string
+
+	// Second is the name of the request that comes with the key again.
+	Second string
+
+	// Fields names the parameters and the fields of the body in which the requests differ. It is
+	// empty if they differ in their method or path.
+	Fields []string
+}
 
 // Acknowledge asks the engine, through g, whether a consumer's acknowledgement or final rejection
 // of a message may reach the broker. If the result is false, the proxy must close the connection

@@ -280,6 +280,10 @@ type Host interface {
 	// "orders", rather than a value that differs between entities or runs, such as an ID.
 	IsWord(text string) bool
 
+	// RefusesKey reports whether the stubbed HTTP API with the given host refuses a request, because
+	// a different request has used its idempotency key.
+	RefusesKey(api string, reuse KeyReuse) bool
+
 	// Refuse ends the run with the error message why. It is for a mistake in the test, not in the
 	// service.
 	Refuse(why string)

@@ -321,6 +321,20 @@ func (r Row) String() string {
 	return "{" + strings.Join(append(fields, headers...), ", ") + "}"
 }
 
+// Changed returns the sorted names of the fields whose values differ between r and other, or nil
+// if there are none. It does not compare headers.
+func (r Row) Changed(other Row) (names []string) {
+	both := Row{}
+	maps.Copy(both, r)
+	maps.Copy(both, other)
+	for _, name := range sortedKeys(both) {
+		if r[name] != other[name] && !strings.HasPrefix(name, headerPrefix) {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
 // At returns a copy of snap in which each row and message is marked with c, the start and end times
 // of its run.
 func (snap Snapshot) At(c Clock) Snapshot {

@@ -12,6 +12,7 @@ package web
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -37,7 +38,7 @@ func NewBackend(name string, isWord func(string) bool) *op.Backend {
 func Handle(process op.Host, client op.Client, h http.Handler) {
 	c := client.(*proxy)
 	keys := process.State("keys of "+c.name, func() (any, func() (any, error)) { return new(sync.Map), nil })
-	c.stub.Store(&stub{h, keys.(*sync.Map)})
+	c.stub.Store(&stub{h, keys.(*sync.Map), func(reuse op.KeyReuse) bool { return process.RefusesKey(c.name, reuse) }})
 }
 
 func (h host) Connect(gate op.Gate, _ *net.TCPAddr) op.Client { return &proxy{host: h, gate: gate} }
@@ -61,26 +62,11 @@ type stub struct {
 	// handler is the test's handler for the API's requests.
 	handler http.Handler
 
-	// keys maps a request's method and URL pattern and its idempotency key, as a [2]string, to a
-	// *firstUse, which holds the first successful response for that key. All processes of the run
-	// share the map.
+	// keys maps each idempotency key to its *keyHistory. All processes of the run share the map.
 	keys *sync.Map
-}
 
-// A firstUse records the first successful request with an idempotency key, so that a later request
-// with the same key gets the same response and has no effect.
-type firstUse struct {
-	// The mutex guards the fields below, and makes requests with the same idempotency key run one
-	// at a time.
-	sync.Mutex
-
-	// fields holds the URL, the parameters and the body of the first successful request with the
-	// idempotency key, to detect a different request that reuses the key.
-	fields string
-
-	// response is the response to the first successful request with the idempotency key. It is nil
-	// until such a request has succeeded.
-	response *httptest.ResponseRecorder
+	// refuses reports whether the API refuses a key that comes with another request.
+	refuses func(op.KeyReuse) bool
 }
 
 // A buffered is a connection whose first bytes have already been read into a buffer. Its Read
@@ -128,7 +114,10 @@ func (x *proxy) Serve(ctx context.Context, conn net.Conn) {
 	if recorded := x.exchange(r.WithContext(ctx), body); recorded != nil {
 		response := *recorded.Result()
 		response.Body = io.NopCloser(bytes.NewReader(recorded.Body.Bytes()))
-		response.ContentLength = int64(recorded.Body.Len())
+		// The response to HEAD keeps the length that the handler has given for the resource.
+		if r.Method != http.MethodHead || response.ContentLength < 0 {
+			response.ContentLength = int64(recorded.Body.Len())
+		}
 		response.Request = r
 		response.Close = true
 		response.Write(conn)
@@ -148,13 +137,13 @@ func (x *proxy) exchange(r *http.Request, body []byte) *httptest.ResponseRecorde
 		return nil
 	case op.Fail, op.Throttle:
 		after(op.Response{HasFailed: true})
-		return errorResponse(verdict)
+		return faultResponse(verdict)
 	default:
 		op.RefuseVerdict(x.gate, verdict, o.Name)
 		after(op.Response{HasFailed: true})
 		return nil
 	}
-	w, response := x.apply(o, key, r, body)
+	w, response := x.apply(o, cmp.Or(key, cloudEventKey(r.Header, o.HTTP.Body)), r, body)
 	if !x.mayRespond(after(response), o.Name) {
 		return nil
 	}
@@ -192,43 +181,49 @@ func (x *proxy) mayRespond(verdict op.Verdict, name op.Name) bool {
 	}
 }
 
-// errorResponse returns the response for an injected fault: the status 429 if the fault is
+// faultResponse returns the response for an injected fault: the status 429 if the fault is
 // [op.Throttle], and 503 if it is [op.Fail].
-func errorResponse(verdict op.Verdict) *httptest.ResponseRecorder {
+func faultResponse(verdict op.Verdict) *httptest.ResponseRecorder {
 	w := httptest.NewRecorder()
-	status := http.StatusServiceUnavailable
-	if verdict == op.Throttle {
-		status = http.StatusTooManyRequests
-		w.Header().Set("Retry-After", "1")
+	if verdict != op.Throttle {
+		return withError(w, http.StatusServiceUnavailable, op.InjectedFailure)
 	}
-	// The body is JSON, because some clients retry a request only because they cannot parse its
-	// error.
+	w.Header().Set("Retry-After", "1")
+	return withError(w, http.StatusTooManyRequests, op.InjectedFailure)
+}
+
+// withError writes an error with the given status and message to w, and returns w. The body is
+// JSON, because some clients retry a request only because they cannot parse its error.
+func withError(w *httptest.ResponseRecorder, status int, message string) *httptest.ResponseRecorder {
 	w.Header().Set("Content-Type", "application/json")
 	w.WriteHeader(status)
-	fmt.Fprintf(w, `{"error": {"message": %q}, "message": %[1]q}`, op.InjectedFailure)
+	fmt.Fprintf(w, `{"error": {"message": %q}, "message": %[1]q}`, message)
 	return w
 }
 
 // apply passes a request to the test's handler, and returns the handler's response with a summary
 // that tells the test engine whether the request has taken effect. If an earlier request with the
-// same idempotency key has succeeded, apply returns the earlier response and does not call the
-// handler.
+// same idempotency key has succeeded, apply does not call the handler. It then returns the earlier
+// response, or the status 422 if the two requests differ.
 func (x *proxy) apply(o op.Operation, key string, r *http.Request, body []byte) (w *httptest.ResponseRecorder, response op.Response) {
 	p := x.stub.Load()
-	first := new(firstUse)
-	fields := fmt.Sprint(o.HTTP.Params, o.HTTP.Body, o.HTTP.Resource)
+	history := new(keyHistory)
+	var use keyUse
 	if o.Kind == op.HTTPWrite && key != "" {
-		stored, _ := p.keys.LoadOrStore([2]string{o.Name.String(), key}, first)
-		first = stored.(*firstUse)
+		stored, _ := p.keys.LoadOrStore(key, history)
+		history = stored.(*keyHistory)
+		use = useOf(o, r)
 	}
-	first.Lock()
-	defer first.Unlock()
-	if first.response != nil {
+	history.Lock()
+	defer history.Unlock()
+	switch first, isRefused := history.lookUp(use, p.refuses); {
+	case isRefused:
+		const why = "the idempotency key has been used for another request"
+		response.Remark = x.name + " responds with the status 422: " + why
+		return withError(httptest.NewRecorder(), http.StatusUnprocessableEntity, why), response
+	case first != nil:
 		response.Remark = x.name + " has seen the idempotency key before, and repeats its response"
-		if first.fields != fields {
-			response.Outcome = op.KeyReused
-		}
-		return first.response, response
+		return first, response
 	}
 	w = httptest.NewRecorder()
 	defer func() {
@@ -244,8 +239,8 @@ func (x *proxy) apply(o op.Operation, key string, r *http.Request, body []byte) 
 	case !hasSucceeded:
 		response.Remark = fmt.Sprintf("%s responds with the status %d", x.name, w.Code)
 	case o.Kind == op.HTTPWrite:
-		first.response = w
-		first.fields = fields
+		use.response = w
+		history.uses = append(history.uses, use)
 		response.Rows = 1
 		response.Outcome = op.Stored
 	}

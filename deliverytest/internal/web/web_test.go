@@ -20,7 +20,7 @@ func (c *counter) ServeHTTP(http.ResponseWriter, *http.Request) { c.Add(1) }
 // post makes handler the stub behind the proxy c, and sends a POST request to the proxy's address.
 // It returns an error unless the response has the status 200.
 func post(c op.Client, addr string, handler http.Handler) error {
-	c.(*proxy).stub.Store(&stub{handler, new(sync.Map)})
+	c.(*proxy).stub.Store(&stub{handler: handler, keys: new(sync.Map)})
 	client := &http.Client{Transport: new(http.Transport)}
 	response, err := client.Post("http://"+addr+"/charges", "text/plain", nil)
 	if err != nil {
