@@ -66,6 +66,10 @@ func compareWithGoldenFile(t *testing.T, test *engine.Test, name string) (note s
 			announce(t, test.Hide("the fault-free run may have lost a message, so check "+name+":\n"+
 				strings.Join(doubts, "\nand ")))
 		}
+		if masked := recorder.Masked(final); len(masked) > 0 {
+			announce(t, test.Hide("these differ between runs and cannot be decoded, so "+name+
+				" has a placeholder, and a change inside them passes: "+strings.Join(masked, ", ")))
+		}
 		return record(test, name, golden)
 	}
 	command := fmt.Sprintf("%s=1 go test -run '%s'", recordVariable, runPattern(t))

@@ -51,12 +51,15 @@ func (d *database) readRows() (map[string][]string, error) {
 	defer tx.Rollback()
 	tables := map[string][]string{}
 	queries := make([]string, len(l.tables))
-	keys := make([][]string, len(l.tables))
+	keys, jsonColumns := make([][]string, len(l.tables)), make([][]string, len(l.tables))
 	for i, t := range l.tables {
 		queries[i] = fmt.Sprintf("SELECT %s FROM %s.%s", t.names(func(column) bool { return true }), d.name, quoteName(t.name))
 		tables[t.name] = nil
 		for _, c := range t.columns {
 			keys[i] = append(keys[i], state.Quote(c.name)+": ")
+			if c.dataType == "json" {
+				jsonColumns[i] = append(jsonColumns[i], c.name)
+			}
 		}
 	}
 	return tables, eachRow(tx, func(i int, values []sql.RawBytes) {
@@ -65,7 +68,7 @@ func (d *database) readRows() (map[string][]string, error) {
 		for j, value := range values {
 			fields[j] = keys[i][j] + t.columns[j].literal(value)
 		}
-		tables[t.name] = append(tables[t.name], "{"+strings.Join(fields, ", ")+"}")
+		tables[t.name] = append(tables[t.name], state.WithEncodings("{"+strings.Join(fields, ", ")+"}", jsonColumns[i]))
 	}, strings.Join(queries, "; "))
 }
 

@@ -114,7 +114,7 @@ func checkRecordedFile(t *testing.T, version, variable string) {
 		{"further write", "furtherWrite", text, "inbox has the extra row"},
 		{"other value", "otherValue", text, "accounts.cents[^:]*: got 8, want 7.*DELIVERYTEST_RECORD=1 go test -run"},
 		{"missing", "original", "", `not recorded yet.*"cents": 7.*DELIVERYTEST_RECORD=1`},
-		{"later version", "original", strings.Replace(text, `"version": `+version+",", `"version": 3,`, 1), "Messages.json:1: the file has version 3"},
+		{"later version", "original", strings.Replace(text, `"version": `+version+",", `"version": 4,`, 1), "Messages.json:1: the file has version 4"},
 		{"conflict", "original", strings.Replace(text, "\t\"written", "<<<<<<<\n\t\"written", 1), "Messages.json:[34]: invalid character"},
 	} {
 		t.Run(c.label, func(t *testing.T) {
@@ -142,7 +142,7 @@ func TestRecordAgain(t *testing.T) {
 		return output, string(data)
 	}
 	_, original := again("original", "true", "")
-	if _, file := again("original", "true", ""); file != original || !strings.Contains(file, `"version": 2`) {
+	if _, file := again("original", "true", ""); file != original || !strings.Contains(file, `"version": 3`) {
 		t.Errorf("the same result changes\n%s\ninto\n%s", original, file)
 	}
 	if _, file := again("otherValue", "true", "not overwritten while CI is set: accounts.cents[^:]*: got 8"); file != original {

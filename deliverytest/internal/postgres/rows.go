@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/lib/pq"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
 // This file reads the rows of the service's tables, for a snapshot of a run's state.
@@ -119,16 +121,21 @@ func (d *database) readAll() (map[string][]string, error) {
 // readTables queries the given tables, and stores their rows as JSON objects in the map into, in
 // place of any earlier rows of these tables.
 func readTables(tx *sql.Tx, tables []relation, into map[string][]string) error {
+	// Each row comes with the names of its table's JSON columns, which the server looks up only once.
+	const query = `SELECT %d, to_jsonb(t.*)::text, ARRAY(
+		SELECT attname::text FROM pg_attribute WHERE attrelid = %s::regclass AND atttypid IN ('json'::regtype, 'jsonb'::regtype)
+	) FROM %s t;`
 	queries, sources := make([]string, len(tables)), make([]string, len(tables))
 	for i, r := range tables {
-		queries[i] = fmt.Sprintf("SELECT %d, to_jsonb(t.*)::text FROM %s t;", i, r.name)
+		queries[i] = fmt.Sprintf(query, i, pq.QuoteLiteral(r.name), r.name)
 		sources[i] = r.source()
 		into[sources[i]] = nil
 	}
 	return eachRow(tx, strings.Join(queries, ""), func(rows *sql.Rows) error {
 		table, row := 0, ""
-		err := rows.Scan(&table, &row)
-		into[sources[table]] = append(into[sources[table]], row)
+		var jsonColumns []string
+		err := rows.Scan(&table, &row, pq.Array(&jsonColumns))
+		into[sources[table]] = append(into[sources[table]], state.WithEncodings(row, jsonColumns))
 		return err
 	})
 }

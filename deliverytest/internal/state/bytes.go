@@ -2,9 +2,12 @@ package state
 
 import (
 	"bytes"
+	"cmp"
+	"encoding/base64"
 	"encoding/binary"
 	"encoding/hex"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"unicode"
@@ -100,6 +103,24 @@ func bytesOf(text string) []byte {
 	return nil
 }
 
+// base64Label starts the text by which a Protocol Buffers message in base64 is compared and
+// recorded, as in "base64 of 1=tea 2=<now>".
+const base64Label = "base64 of "
+
+// protobufInBase64 returns the Protocol Buffers message that text holds in any form of base64, or
+// nil if it holds none.
+func protobufInBase64(text string) []byte {
+	if text == "" || text[0] < 'A' || text[0] > 'H' { // the first byte of a message is not printable
+		return nil
+	}
+	for _, encoding := range []*base64.Encoding{base64.RawStdEncoding, base64.RawURLEncoding} {
+		if raw, err := encoding.Strict().DecodeString(strings.TrimRight(text, "=")); err == nil && isProtobuf(raw) {
+			return raw
+		}
+	}
+	return nil
+}
+
 // isProtobuf reports whether raw is very likely a Protocol Buffers message. The bytes must parse,
 // and must have small field numbers in ascending order, which random bytes hardly ever have.
 func isProtobuf(raw []byte) bool {
@@ -117,18 +138,38 @@ func isProtobuf(raw []byte) bool {
 // each other byte becomes a Braille character. Braille is never part of a word, so those bytes are
 // never replaced by a placeholder.
 func readable(raw []byte) string {
-	var b strings.Builder
-	if !isProtobuf(raw) {
-		for _, c := range raw {
-			if c >= ' ' && c <= '~' {
-				b.WriteByte(c)
-			} else {
-				b.WriteRune('\u2800' + rune(c))
-			}
-		}
-		return b.String()
+	if isProtobuf(raw) {
+		return fieldList(parseProtobuf(raw), false)
 	}
-	for _, f := range parseProtobuf(raw) {
+	var b strings.Builder
+	for _, c := range raw {
+		if c >= ' ' && c <= '~' {
+			b.WriteByte(c)
+		} else {
+			b.WriteRune('\u2800' + rune(c))
+		}
+	}
+	return b.String()
+}
+
+// fieldList formats the fields of a Protocol Buffers message, as in "1=1001 2={1=tea}". If sortsMaps
+// is true, it sorts the repetitions of a field that may be the entries of a map, which encoders
+// write in a random order.
+func fieldList(fields []protobufField, sortsMaps bool) string {
+	if sortsMaps {
+		isList := map[uint64]bool{}
+		for _, f := range fields {
+			isList[f.number] = isList[f.number] || !f.mayBeMapEntry()
+		}
+		slices.SortStableFunc(fields, func(a, b protobufField) int {
+			if a.number != b.number || isList[a.number] {
+				return cmp.Compare(a.number, b.number)
+			}
+			return bytes.Compare(a.content, b.content)
+		})
+	}
+	var b strings.Builder
+	for _, f := range fields {
 		const binaryUUID = 16
 		fmt.Fprintf(&b, " %d=", f.number)
 		switch {
@@ -137,7 +178,7 @@ func readable(raw []byte) string {
 		case utf8.Valid(f.content) && !bytes.ContainsFunc(f.content, unicode.IsControl):
 			b.Write(f.content)
 		case len(f.content) != binaryUUID && isProtobuf(f.content):
-			b.WriteString("{" + readable(f.content) + "}")
+			b.WriteString("{" + fieldList(parseProtobuf(f.content), sortsMaps) + "}")
 		default:
 			b.WriteString(hex.EncodeToString(f.content))
 		}
@@ -145,12 +186,23 @@ func readable(raw []byte) string {
 	return b.String()[1:]
 }
 
+// mayBeMapEntry reports whether f has the form of an entry of a map: a message with just the fields
+// 1 and 2.
+func (f protobufField) mayBeMapEntry() bool {
+	inner := parseProtobuf(f.content)
+	return len(inner) == 2 && inner[0].number == 1 && inner[1].number == 2
+}
+
 // wordsOf returns a JSON literal as text that can be split into words. It removes the quotes of a
-// string, and converts binary data to text with [readable].
+// string, and converts binary data to text with [readable]. If the string may be a Protocol
+// Buffers message in base64, the fields of that message follow it.
 func wordsOf(literal string) string {
 	text := unquote(literal)
 	if raw := bytesOf(text); raw != nil {
 		return readable(raw)
+	}
+	if raw := protobufInBase64(text); raw != nil {
+		return text + " " + readable(raw)
 	}
 	return text
 }

@@ -14,7 +14,7 @@ import (
 
 // FileVersion is the format version of the golden files that this release writes. Files of every
 // earlier version must stay readable.
-const FileVersion = 2
+const FileVersion = 3
 
 // A GoldenFile is the final state of a fault-free run, in the form that a test stores on disk.
 // Later executions of the test compare their final state with it.

@@ -181,6 +181,9 @@ func (ph *Placeholders) partsOf(field, literal string, c Clock) (parts []part) {
 	case varies && bcryptPattern.MatchString(text):
 		found := bcryptPattern.FindStringSubmatch(text)
 		return []part{{text: found[1]}, {kind: generated, text: found[2]}}
+	case varies && f.isBase64Protobuf && protobufInBase64(text) != nil:
+		parts = withPlain(nil, base64Label)
+		text = fieldList(parseProtobuf(protobufInBase64(text)), true)
 	case varies && raw != nil:
 		text = readable(raw)
 	case strings.HasPrefix(text, `\x`):

@@ -29,6 +29,10 @@ type Placeholders struct {
 	// the first comparison.
 	UniqueKeys map[string][][]string
 
+	// IsCode reports whether a text that looks like a plain word is a random code, as its use in
+	// keys or paths has shown. It may be nil, and must not change after the first comparison.
+	IsCode func(text string) bool
+
 	// messages is the text of the messages that the test sends, one message to a line.
 	messages string
 	// given holds the values that the test supplies: the UUIDs in the initial database and in the
@@ -90,6 +94,10 @@ type fieldProfile struct {
 	// isOpaque is true if the field holds binary data that has nothing in common between runs. The
 	// whole value is then treated as one generated ID.
 	isOpaque bool
+	// isBase64Protobuf is true if each value of the field that has differed between fault-free runs
+	// is a Protocol Buffers message in base64. One value does not show that, since a random token
+	// can have this form by chance.
+	isBase64Protobuf bool
 	// amounts holds the ranges within which the field's numbers count as equal, because they differ
 	// slightly between fault-free runs.
 	amounts []amountRange
@@ -242,6 +250,9 @@ func (ph *Placeholders) Learn(first, other []Snapshot) {
 			// Otherwise the values may differ because one run lacks a row, and not because they are
 			// generated.
 			f.learn(differing, a[field], b[field])
+			f.varies = f.varies || ph.IsCode != nil && slices.ContainsFunc(differing, func(literal string) bool {
+				return ph.IsCode(unquote(literal))
+			})
 		}
 		ph.fields[field] = f
 	}
@@ -358,6 +369,10 @@ var numberPattern = regexp.MustCompile(`^(?:-?\d+(?:\.\d+)?|"-?\d+\.\d+"|"\d{1,3
 // b lacks. learn ignores a plain word such as "paid", because it shows a different decision of the
 // service and not a generated ID.
 func (f *fieldProfile) learn(literals []string, a, b sample) {
+	if len(literals) > 0 {
+		isOther := func(literal string) bool { return protobufInBase64(unquote(literal)) == nil }
+		f.isBase64Protobuf = (f.isBase64Protobuf || !f.varies) && !slices.ContainsFunc(append(b.without(a), literals...), isOther)
+	}
 	var amounts []float64
 	for _, literal := range literals {
 		switch raw := bytesOf(unquote(literal)); {

@@ -175,10 +175,11 @@ func (rec Recorder) Diff(f *GoldenFile, snap Snapshot) []Difference {
 	if len(snap) == 0 {
 		return rec.compare(f.entries.Without(rec.Ignored), nil, nil)
 	}
-	want := f.entries.Without(rec.Ignored)
+	unknown := rec.unknownBeforeVersion3(f)
+	want := f.entries.Without(rec.Ignored, unknown)
 	clock := snap[0].Clock
 	translate := func(snap Snapshot) (_, _ Snapshot) {
-		snap = snap.unfolded().Without(rec.Ignored, f.Unknown())
+		snap = snap.unfolded().Without(rec.Ignored, f.Unknown(), unknown)
 		if f.Version == 1 {
 			return want, rec.asVersion1(want, snap)
 		}

@@ -204,12 +204,13 @@ const version2File = `{
 `
 
 func TestStoredGoldenFiles(t *testing.T) {
-	if got := everyPlaceholder.record(); got != version2File {
+	version3File := strings.Replace(version2File, `"version": 2`, `"version": 3`, 1)
+	if got := everyPlaceholder.record(); got != version3File {
 		t.Errorf("got\n%s", got)
 	}
 	later := everyPlaceholder
 	later.at = start.AddDate(1, 2, 3)
-	for _, file := range []string{version1File, version2File} {
+	for _, file := range []string{version1File, version2File, version3File} {
 		if got := later.check(t, file); got != "" {
 			t.Errorf("got %q from\n%s", got, file)
 		}
@@ -223,7 +224,7 @@ func TestDamagedGoldenFile(t *testing.T) {
 	for file, want := range map[string]string{
 		`{"version": 1}`: `f:1: the file has the sections ["version"], but must have`,
 		`{"version": 1, "written": {}, "deleted": {}, "unchanged": [], "writen": {}}`: "f:1: the file has the sections",
-		`{"version": 3}`:                    "f:1: the file has version 3",
+		`{"version": 4}`:                    "f:1: the file has version 4",
 		"{\"version\": 1,\n\"written\": 5}": "f:2: unexpected number",
 		"\n<<<<<<<":                         "f:2: invalid character",
 	} {

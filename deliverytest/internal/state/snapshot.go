@@ -236,6 +236,23 @@ func (r Row) add(name string, value json.RawMessage, form rowForm) {
 	}
 }
 
+// WithEncodings returns row, a JSON object with the columns of a table row, with a further field
+// such as "payload.(encoding)" for each of the given JSON columns that holds a document in a string.
+// Without that field, JSON that is encoded twice would look like a document in a column of text.
+func WithEncodings(row string, jsonColumns []string) string {
+	if len(jsonColumns) == 0 || !strings.Contains(row, `"{`) && !strings.Contains(row, `"[`) {
+		return row
+	}
+	var columns map[string]json.RawMessage
+	json.Unmarshal([]byte(row), &columns) // A row that is no object has no columns.
+	for _, name := range jsonColumns {
+		if literal := string(columns[name]); strings.HasPrefix(literal, `"`) && isDocument(unquote(literal)) {
+			row = strings.TrimSuffix(row, "}") + ", " + Quote(name+"."+encodingField) + `: "string"}`
+		}
+	}
+	return row
+}
+
 // partsIn returns the values in a JSON object or array, and a function that gives the key or index
 // of the i-th value. The values of an object are sorted by key. For any other JSON, it returns nil.
 func partsIn(value json.RawMessage) (names func(int) string, parts []json.RawMessage) {

@@ -179,6 +179,17 @@ var Unpronounceable = define(list{
 	counterexamples: []string{`"shipped"`, `"FAILED"`},
 })
 
+// Payload matches the name of a field that holds the body of a message, such as "Body" in an
+// envelope. Recording warns if a placeholder replaces the value of such a field.
+//
+// A wrong match or a miss changes a warning, but never whether a test passes.
+var Payload = define(list{
+	pattern: `(?i)(?:^|[_.])(?:body|payload|data|data_base64|message|content|value)$`,
+
+	examples:        []string{"body", "envelope.Body", "event_payload", "message.data"},
+	counterexamples: []string{"body.2", "message_id", "metadata"},
+})
+
 // The following word lists tell fixed words from IDs in URL paths and Redis keys.
 
 // PathWord matches a segment of a URL path or of a Redis key that looks the same for each entity,
