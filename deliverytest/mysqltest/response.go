@@ -17,18 +17,21 @@ type response struct {
 	op.Response
 	// payloads holds the reply's packets, which the client gets.
 	payloads [][]byte
+	// rowCount is what ROW_COUNT() returns after the request: the number of rows that its last
+	// statement has changed, or -1 if that statement has returned rows or has failed.
+	rowCount int
 }
 
 // failure returns a response that gives the client a generic server error with the given message.
 func failure(text string) *response {
-	return &response{op.Response{HasFailed: true}, [][]byte{errorPacket(errUnknown, "HY000", text)}}
+	return &response{Response: op.Response{HasFailed: true}, payloads: [][]byte{errorPacket(errUnknown, "HY000", text)}}
 }
 
 // deadlock returns the response with which the server reports that it has rolled a transaction back
 // to end a deadlock.
 func deadlock() *response {
 	const text = "Deadlock found when trying to get lock; try restarting transaction"
-	return &response{op.Response{HasFailed: true}, [][]byte{errorPacket(errDeadlock, "40001", text)}}
+	return &response{Response: op.Response{HasFailed: true}, payloads: [][]byte{errorPacket(errDeadlock, "40001", text)}}
 }
 
 // ask sends a request to the server, reads the whole response, and updates the session's status. An
@@ -82,13 +85,15 @@ func isEOF(payload []byte) bool { return payload[0] == eofHeader && len(payload)
 // request has returned or changed.
 func (s *session) readResults(a *response) error {
 	for {
+		a.rowCount = -1
 		p, err := s.receive(a)
 		if err != nil || a.HasFailed {
 			return err
 		}
 		switch f := (fields{rest: p.payload[1:]}); {
 		case p.payload[0] == okHeader:
-			a.Rows += int(f.varying())
+			a.rowCount = int(f.varying())
+			a.Rows += a.rowCount
 			f.varying() // skips the last insert ID
 			s.status = status(f.integer(2))
 		case isEOF(p.payload):

@@ -69,8 +69,14 @@ type session struct {
 	// hasTableLocks is true between LOCK TABLES and UNLOCK TABLES. The proxy then cannot pause a
 	// statement before its commit, because the BEGIN that this needs would release the locks.
 	hasTableLocks bool
-	// hasWritten is true if the session's open transaction has already made a write.
-	hasWritten bool
+	// hasRowLocks is true if the session's open transaction has already made a write or a locking
+	// read.
+	hasRowLocks bool
+	// rowCount is what ROW_COUNT() must return after the client's latest statement.
+	rowCount int
+	// isRowCountReset is true if the proxy has sent a BEGIN or a COMMIT of its own since the client's
+	// latest statement, so that the server has forgotten rowCount.
+	isRowCountReset bool
 }
 
 // A statementID is the number by which the server identifies a prepared statement within a session.
@@ -188,6 +194,7 @@ func (s *session) carry(payload []byte) error {
 	case comResetConnection:
 		clear(s.prepared)
 		s.hasTableLocks = false
+		s.isRowCountReset = false
 	case comPing, comResetStatement, comSetOption:
 	default:
 		return s.refuse(fmt.Sprintf("a client sends the command %#x of MySQL's protocol, which is not supported", byte(c)))
@@ -233,7 +240,7 @@ func (s *session) housekeeping() op.After {
 
 // operationFor returns the description of r from which the engine decides whether to inject a
 // fault. To what the text of r tells, it adds what depends on the session's state, such as whether
-// the statement commits by itself, and records whether the open transaction has written.
+// the statement commits by itself, and records whether the open transaction has locked rows.
 func (s *session) operationFor(r *request) op.Operation {
 	described := r.operation
 	isAlone := !s.status.has(inTransaction)
@@ -257,8 +264,10 @@ func (s *session) operationFor(r *request) op.Operation {
 		described.Autocommits = e != noWrite
 		described.IsAtomic = e == atomicWrite || s.hasTableLocks
 	}
-	described.MayLoseTx = s.hasWritten && !isAlone && described.Kind == op.Write
-	s.hasWritten = !described.IsTxControl() && (s.hasWritten && !isAlone || described.Kind == op.Write)
+	isWrite := described.Kind == op.Write
+	hadRowLocks := s.hasRowLocks && !isAlone
+	described.MayLoseTx = hadRowLocks && (isWrite || slices.ContainsFunc(r.parts, part.mayWaitForRows))
+	s.hasRowLocks = !described.IsTxControl() && (hadRowLocks || isWrite || slices.ContainsFunc(r.parts, part.locksRows))
 	described.IsOutsideTx = isAlone && s.proxy.sessions.Any(func(other *session) bool {
 		return other.proxy == s.proxy && other.isInTx.Load()
 	})
@@ -317,7 +326,15 @@ func (s *session) run(r *request, payload []byte) (*response, error) {
 	if slices.ContainsFunc(r.parts, part.mayChangeSchema) {
 		defer s.proxy.forgetLayout()
 	}
-	return s.ask(payload)
+	if slices.ContainsFunc(r.parts, func(p part) bool { return p.calls("ROW_COUNT") }) {
+		if err := s.restoreRowCount(); err != nil {
+			return new(response), err
+		}
+	}
+	a, err := s.ask(payload)
+	s.rowCount = a.rowCount
+	s.isRowCountReset = false
+	return a, err
 }
 
 // fail does what the server would do for a request that fails, although the server never gets the
@@ -341,6 +358,7 @@ func (s *session) fail(payload []byte, a *response, rollsBack bool) (_ *response
 // request's response.
 func (s *session) hold(r *request, payload []byte, after op.After) error {
 	a, err := s.ask(comQuery.with("BEGIN"))
+	s.isRowCountReset = true
 	if err == nil {
 		a, err = s.run(r, payload)
 	}
@@ -359,6 +377,7 @@ func (s *session) hold(r *request, payload []byte, after op.After) error {
 	}
 	after = s.housekeeping()
 	commit, err := s.ask(comQuery.with("COMMIT"))
+	s.isRowCountReset = true
 	if !commit.HasFailed {
 		commit.payloads = a.payloads
 	}

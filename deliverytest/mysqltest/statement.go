@@ -128,6 +128,28 @@ func (p part) writesItself() bool {
 	return false
 }
 
+// locksRows reports whether the statement p locks rows until its transaction ends: it writes, calls
+// a procedure, or reads with FOR UPDATE, FOR SHARE or LOCK IN SHARE MODE.
+func (p part) locksRows() bool {
+	for i, t := range p {
+		if t.Is("FOR") && p.at(i+1).Is("UPDATE", "SHARE") || t.Is("LOCK") && p.at(i+1).Is("IN") {
+			return true
+		}
+	}
+	return p.writesItself() || p.verb() == "CALL"
+}
+
+// mayWaitForRows reports whether the statement p may wait for a row that another transaction has
+// locked, and so may be the victim of a deadlock.
+func (p part) mayWaitForRows() bool {
+	for i, t := range p {
+		if t.Is("NOWAIT") || t.Is("SKIP") && p.at(i+1).Is("LOCKED") {
+			return p.writesItself()
+		}
+	}
+	return p.locksRows()
+}
+
 // mayChangeSchema reports whether the statement p may change the schema. That holds for each
 // statement that is not known to be a read, a write or transaction control.
 func (p part) mayChangeSchema() bool {

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/temporary"
@@ -26,12 +27,13 @@ var installed = []string{
 
 var (
 	// settings holds the command line options of each temporary server. They turn off TCP and
-	// durability, and set the character set and the time zone of the official Docker images. A
-	// server ignores an unknown option that starts with --loose.
+	// durability, and set the character set and the time zone of the official Docker images. None
+	// of them may make the server refuse SQL that it accepts at its defaults. A server ignores an
+	// unknown option that starts with --loose.
 	settings = []string{
 		"--skip-networking", "--max-connections=500", "--character-set-server=utf8mb4", "--default-time-zone=+00:00",
 		"--skip-log-bin", "--performance-schema=OFF", "--innodb-flush-log-at-trx-commit=0", "--innodb-doublewrite=OFF",
-		"--innodb-file-per-table=OFF", "--innodb-stats-persistent=OFF", "--loose-innodb-use-native-aio=OFF",
+		"--innodb-stats-persistent=OFF", "--loose-innodb-use-native-aio=OFF",
 	}
 	// settingsOf holds the further command line options that only MySQL or only MariaDB gets.
 	settingsOf = map[flavor][]string{
@@ -39,7 +41,7 @@ var (
 			"--loose-mysqlx=OFF", "--event-scheduler=OFF", "--innodb-flush-method=nosync", "--loose-innodb-redo-log-capacity=64M", "--loose-innodb-log-writer-threads=OFF",
 			"--loose-auto-generate-certs=OFF", "--loose-sha256-password-auto-generate-rsa-keys=OFF", "--loose-caching-sha2-password-auto-generate-rsa-keys=OFF",
 		},
-		mariaDB: {"--skip-grant-tables", "--loose-debug-no-sync", "--loose-innodb-flush-method=nosync", "--innodb-log-file-size=32M", "--loose-skip-ssl"},
+		mariaDB: {"--loose-debug-no-sync", "--loose-innodb-flush-method=nosync", "--innodb-log-file-size=32M", "--loose-skip-ssl"},
 	}
 )
 
@@ -124,21 +126,59 @@ func (t *temporaryServer) start() error {
 	if err := t.Start(t.greets, t.program, t.options()...); err != nil {
 		return err
 	}
-	if t.flavor == mariaDB {
-		return t.allowRoutines()
-	}
-	return nil
+	return t.loadZones()
 }
 
-// initialize creates the server's data directory. MariaDB gets an empty directory, on which it can
-// start, because its installation script needs programs that the server's package lacks.
-func (t *temporaryServer) initialize() (err error) {
-	if t.flavor == mariaDB {
-		_, err = t.Run("mkdir", t.Path("data")) // so that the directory belongs to the server's user
-	} else {
-		_, err = t.Run(t.program, append(t.options(), "--initialize-insecure")...)
+// initialize creates the server's data directory, with its system tables and a user root without a
+// password.
+func (t *temporaryServer) initialize() error {
+	if t.flavor == mySQL {
+		_, err := t.Run(t.program, append(t.options(), "--initialize-insecure")...)
+		return err
+	}
+	// Do what MariaDB's installation script does, which needs programs that the server's package
+	// lacks. The shell makes the directory, so that it belongs to the server's user.
+	script, err := t.systemTables()
+	if err == nil {
+		err = os.WriteFile(t.Path("bootstrap.sql"), script, 0o600)
+	}
+	if err == nil {
+		err = os.Chmod(t.Path("bootstrap.sql"), 0o644) // whatever the umask is
+	}
+	if err == nil {
+		shell := []string{"-c", `mkdir data && exec "$@" --bootstrap <bootstrap.sql`, "sh", t.program}
+		_, err = t.Run("/bin/sh", append(shell, t.options()...)...)
 	}
 	return err
+}
+
+// charsetsDir matches the line in MariaDB's help that names the directory of its character sets.
+var charsetsDir = regexp.MustCompile(`(?m)^character-sets-dir +(.+)$`)
+
+// systemTables returns the SQL that creates MariaDB's system schemas. It comes from the scripts that
+// are installed with the server, beside its character sets.
+func (t *temporaryServer) systemTables() ([]byte, error) {
+	help, err := t.Run(t.program, append(t.options(), "--help", "--verbose")...)
+	found := charsetsDir.FindStringSubmatch(help)
+	if found == nil {
+		return nil, errors.Join(fmt.Errorf("%s does not say where its scripts are", t.program), err)
+	}
+	dir := filepath.Join(strings.TrimSpace(found[1]), "..")
+	sql := []byte("CREATE DATABASE mysql;\nUSE mysql;\nSET @auth_root_socket = NULL;\n")
+	for i, name := range []string{"system_tables", "performance_tables", "system_tables_data", "sys_schema"} {
+		scripts, _ := filepath.Glob(filepath.Join(dir, "m*_"+name+".sql"))
+		if scripts == nil && i == 0 {
+			return nil, fmt.Errorf("the script that creates MariaDB's system tables was not found in %s", dir)
+		}
+		for _, path := range scripts[:min(len(scripts), 1)] { // an old release has no schema sys
+			script, err := os.ReadFile(path)
+			if err != nil {
+				return nil, err
+			}
+			sql = append(sql, script...)
+		}
+	}
+	return sql, nil
 }
 
 // greets reports whether the server is ready, which means that it sends its handshake packet to a
@@ -154,28 +194,15 @@ func (t *temporaryServer) greets() bool {
 	return err == nil
 }
 
-// routineTable matches the line in MariaDB's installation script that creates mysql.proc, the
-// system table for stored routines.
-var routineTable = regexp.MustCompile(`(?m)^CREATE TABLE IF NOT EXISTS proc .*;`)
-
-// allowRoutines creates MariaDB's system table for stored routines, which is the only system table
-// that the tests need. It takes the CREATE statement from MariaDB's own installation script.
-func (t *temporaryServer) allowRoutines() error {
+// loadZones fills the server's time zone tables, so that it knows zones by name.
+func (t *temporaryServer) loadZones() error {
 	db, err := sql.Open("mysql", t.dsn()+"?multiStatements=true")
 	if err != nil {
 		return err
 	}
 	defer db.Close()
-	var charsets string
-	if err := db.QueryRow("SELECT @@character_sets_dir").Scan(&charsets); err != nil {
-		return err
+	if _, err := db.Exec(strings.Join(zoneStatements(), ";")); err != nil {
+		return fmt.Errorf("loading the time zones: %w", err)
 	}
-	scripts, _ := filepath.Glob(filepath.Join(charsets, "..", "m*_system_tables.sql"))
-	for _, name := range scripts {
-		if script, _ := os.ReadFile(name); routineTable.Match(script) {
-			_, err := db.Exec("CREATE DATABASE mysql; USE mysql; SET sql_mode = ''; " + string(routineTable.Find(script)))
-			return err
-		}
-	}
-	return fmt.Errorf("the script that creates MariaDB's system tables was not found next to %s", charsets)
+	return nil
 }

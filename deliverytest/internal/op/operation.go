@@ -98,8 +98,9 @@ type Operation struct {
 	// execution and its commit.
 	IsAtomic bool
 
-	// MayLoseTx is true for a statement that follows a write in the same transaction, on a server
-	// where a deadlock rolls back the whole transaction and other errors do not, as in MySQL.
+	// MayLoseTx is true for a statement that may wait for a row lock while its transaction holds
+	// one, on a server where a deadlock rolls back the whole transaction and other errors do not, as
+	// in MySQL.
 	MayLoseTx bool
 
 	// Lock names the expiring lock that the operation tries to take or, if Unlocks is true,
