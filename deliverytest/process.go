@@ -112,7 +112,7 @@ func (p *Process) Serve(host string, handler http.Handler) (url string) {
 		p.process.Refuse(fmt.Sprintf("Serve(%q) needs a host of the form HOST or HOST:PORT, and a handler", host))
 		return "http://127.0.0.1:0"
 	}
-	backend, _ := p.hosts.LoadOrStore(address, web.NewBackend(address.String(), p.sources.IsWord))
+	backend, _ := p.hosts.LoadOrStore(address, web.NewBackend(address.String()))
 	client, addr := p.process.Attach(backend.(*op.Backend))
 	if client != nil {
 		web.Handle(p.process, client, handler)

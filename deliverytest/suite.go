@@ -116,17 +116,18 @@ func (s Service[M]) validate(method plan.Method, messages int) error {
 // That package is not generic, so the Spec refers to each message by its index in messages.
 func (s Service[M]) spec(method plan.Method, messages []M, database *op.Database, sources *source.Index) *engine.Spec {
 	spec := &engine.Spec{
-		Method:      method,
-		Ignore:      s.Ignore,
-		DeadLetters: s.DeadLetters,
-		StopAt:      s.StopAt,
-		Accepted:    s.accepted,
-		Timeout:     s.Timeout,
-		Attempts:    s.Attempts,
-		Database:    &database.Backend,
-		Password:    database.Password,
-		OnBuild:     sources.AddProgram,
-		IsWord:      sources.IsWord,
+		Method:        method,
+		Ignore:        s.Ignore,
+		DeadLetters:   s.DeadLetters,
+		StopAt:        s.StopAt,
+		Accepted:      s.accepted,
+		Timeout:       s.Timeout,
+		Attempts:      s.Attempts,
+		Database:      &database.Backend,
+		Password:      database.Password,
+		OnBuild:       sources.AddProgram,
+		LooksLikeWord: source.LooksLikeWord,
+		IsInCode:      sources.IsInCode,
 	}
 	for _, m := range messages {
 		spec.Messages = append(spec.Messages, state.Describe(m))

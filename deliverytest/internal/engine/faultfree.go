@@ -295,6 +295,9 @@ func (t *Test) compareRuns(r *run, again faultFreeRun, err error, hasSameSeed bo
 	case err != nil:
 		return r.explain(fmt.Errorf("a second run does not go like the first: %w.\n%s", err, advice))
 	}
+	if err := t.learnWords(r); err != nil {
+		return err
+	}
 	var seen [2][]state.Snapshot
 	for i, want := range t.snapshots {
 		seen[0] = append(seen[0], want.Without(t.Ignores))

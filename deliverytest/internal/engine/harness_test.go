@@ -231,12 +231,13 @@ func (c testCase) run() (v verdict) {
 
 func (c testCase) spec(m *fakeMachine) *Spec {
 	spec := &Spec{
-		Method:    cmp.Or(c.method, plan.Messages),
-		Database:  databaseBackend,
-		IsPartial: c.only != "" || c.faults != nil,
-		OnBuild:   func(_, _ string) {},
-		OnPlan:    func(int) {},
-		IsWord:    func(string) bool { return true },
+		Method:        cmp.Or(c.method, plan.Messages),
+		Database:      databaseBackend,
+		IsPartial:     c.only != "" || c.faults != nil,
+		OnBuild:       func(_, _ string) {},
+		OnPlan:        func(int) {},
+		LooksLikeWord: regexp.MustCompile(`^[a-z]+$`).MatchString,
+		IsInCode:      func(text string) bool { return strings.Contains("charges transfers links retry aa ab", text) },
 	}
 	for _, e := range events[:cmp.Or(c.messages, 1)] {
 		spec.Messages = append(spec.Messages, e.String())

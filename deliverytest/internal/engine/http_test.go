@@ -6,6 +6,7 @@ import (
 	"bufio"
 	"errors"
 	"io"
+	"maps"
 	"net"
 	"net/http"
 	"strings"
@@ -17,7 +18,7 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/web"
 )
 
-var apiBackend = web.NewBackend("pay.example", func(word string) bool { return word == "charges" })
+var apiBackend = web.NewBackend("pay.example")
 
 // withAPI returns s with a stubbed HTTP API, which accepts each request.
 func (s service) withAPI() service {
@@ -31,12 +32,15 @@ func (s service) withAPI() service {
 }
 
 // charge sends a request with the given idempotency key to the stubbed API, through the real proxy.
-func (a *app) charge(key, body string) error {
+func (a *app) charge(key, body string) error { return a.post("/charges", keyed(key), body) }
+
+// post sends a request to the stubbed API. It returns an error unless the response has the status 200.
+func (a *app) post(path string, header http.Header, body string) error {
 	conn, serverEnd := net.Pipe()
 	defer conn.Close()
 	a.machine.connect(a.apiAddr, serverEnd)
-	request, _ := http.NewRequest("POST", "http://pay.example/charges", strings.NewReader(body))
-	request.Header.Set("Idempotency-Key", key)
+	request, _ := http.NewRequest("POST", "http://pay.example"+path, strings.NewReader(body))
+	maps.Copy(request.Header, header)
 	if err := request.Write(conn); err != nil {
 		return err
 	}

@@ -183,10 +183,6 @@ func (p *Process) Refuse(why string) {
 	})
 }
 
-// IsWord reports whether text, such as a part of a key or of a URL, is a fixed word and not the ID
-// of an entity. It calls [Spec.IsWord].
-func (p *Process) IsWord(text string) bool { return p.run.IsWord(text) }
-
 // Cleanup registers a function to call when process p has ended. The functions are called in the
 // reverse order of their registration.
 func (p *Process) Cleanup(f func()) { p.run.locked(func() { p.cleanups = append(p.cleanups, f) }) }

@@ -51,6 +51,9 @@ type run struct {
 	// secrets holds the texts that must not appear in the test's output. All runs of the test share
 	// it.
 	secrets *secrets
+	// vocabulary tells the fixed words in Redis keys and URL paths from short random codes. All runs
+	// of the test share it.
+	vocabulary *vocabulary
 	// over is closed when the run must end early because of an error, such as a timeout.
 	over chan struct{}
 
@@ -214,6 +217,7 @@ func (t *Test) newRun(from *template) (*run, error) {
 		traffic:      &t.traffic,
 		secrets:      &t.secrets,
 		placeholders: t.placeholders,
+		vocabulary:   t.vocabulary,
 		outdated:     t.outdated,
 		isShared:     t.isShared,
 		over:         make(chan struct{}),

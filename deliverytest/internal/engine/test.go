@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 	"sync"
@@ -60,9 +61,11 @@ type Spec struct {
 	OnBuild func(binary, root string)
 	// OnPlan is called with the number of scenarios, before the first scenario is executed.
 	OnPlan func(scenarios int)
-	// IsWord reports whether text, such as a part of a key or of a URL, is a fixed word and not the
-	// ID of an entity. The proxies ask this to keep IDs out of the names of requests.
-	IsWord func(text string) bool
+	// LooksLikeWord reports whether text, a part of a key or of a URL, has the form of a fixed word
+	// and not of an ID.
+	LooksLikeWord func(text string) bool
+	// IsInCode reports whether text, which looks like a word, occurs in the code under test.
+	IsInCode func(text string) bool
 	// MustPublish is true if an earlier execution of the test has seen the service publish. A
 	// fault-free run in which a program with a broker publishes nothing is then an error.
 	MustPublish bool
@@ -91,6 +94,8 @@ type Test struct {
 	// secrets holds the secrets that any run has seen in an HTTP request. They are hidden in all
 	// output.
 	secrets secrets
+	// vocabulary tells the fixed words in Redis keys and URL paths from short random codes.
+	vocabulary *vocabulary
 	// template holds the contents of the databases after the test's setup. Each run starts from a
 	// copy.
 	template *template
@@ -141,6 +146,7 @@ func newTest(spec *Spec, m machine, p *pool) *Test {
 		pool:        p,
 		outdated:    new(atomic.Pointer[run]),
 		otherOrders: map[string][]state.Snapshot{},
+		vocabulary:  &vocabulary{seen: map[*run]map[string]bool{}, codes: map[string]bool{}},
 	}
 	t.share = capacity / functionRuns
 	t.addedByRestart = sync.OnceValue(t.restartBetweenMessages)
@@ -172,8 +178,14 @@ const maxScenarios = 3000
 func (t *Test) planScenarios(makeFaultFreeRun func() error) (scenarios []*plan.Scenario, notes []string, err error) {
 	t.placeholders = state.NewPlaceholders(t.template.rows, strings.Join(t.Messages, "\n"))
 	t.placeholders.UniqueKeys = t.template.uniqueKeys
+	t.placeholders.IsCode = t.vocabulary.isCode
 	t.faultFreeRun = faultFreeRun{}
-	if err := makeFaultFreeRun(); err != nil {
+	if err := makeFaultFreeRun(); errors.Is(err, errRandomCodes) {
+		for _, r := range t.kept {
+			r.stopAll()
+		}
+		return t.planScenarios(makeFaultFreeRun)
+	} else if err != nil {
 		return nil, nil, err
 	}
 	t.FixedPort = t.fixedPort

@@ -13,7 +13,6 @@ import (
 	"path/filepath"
 	"regexp"
 	"runtime"
-	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -34,10 +33,11 @@ type Index struct {
 	// modules has a key for the root directory of each module. The value is true once the module
 	// has been read.
 	modules map[string]bool
-	// binaries holds the paths of the test binary and of the programs under test.
-	binaries []string
-	// isInCode caches, for each text that was searched for, whether the text occurs in any of the
-	// binaries.
+	// programs maps the path of each program under test to a function that returns the result of
+	// [textsOf] for it. Only the first call of that function reads the file.
+	programs map[string]func() []byte
+	// isInCode caches, for each text that was searched for, whether the text occurs in the test
+	// binary or in a program.
 	isInCode map[string]bool
 }
 
@@ -56,9 +56,7 @@ type position struct {
 // directory dir.
 func NewIndex(dir string) *Index {
 	x := &Index{lines: map[string]position{}, modules: map[string]bool{}, isInCode: map[string]bool{}}
-	if test, err := os.Executable(); err == nil {
-		x.binaries = []string{test}
-	}
+	x.programs = map[string]func() []byte{}
 	x.AddModule(dir)
 	return x
 }
@@ -86,32 +84,53 @@ func (x *Index) AddProgram(binary, root string) {
 	}
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	if !slices.Contains(x.binaries, binary) {
-		x.binaries = append(x.binaries, binary)
+	if x.programs[binary] == nil {
+		x.programs[binary] = sync.OnceValue(func() []byte { return textsOf(binary) })
 	}
 }
 
-// IsWord reports whether text, a part of a URL or of a key, is a fixed word such as "orders",
-// rather than an ID that differs between entities. A random ID can look like a long word, so a word
-// of more than six bytes must also occur in the test binary or a program under test. Repeated calls
-// for the same text give the same result.
-func (x *Index) IsWord(text string) bool {
-	const short = 6
-	return words.PathWord.MatchString(text) && !words.HexLetters.MatchString(text) && (len(text) <= short || x.inCode(text))
+// LooksLikeWord reports whether text, a part of a URL or of a key, has the form of a fixed word such
+// as "orders", rather than of an ID that differs between entities.
+func LooksLikeWord(text string) bool {
+	return words.PathWord.MatchString(text) && !words.HexLetters.MatchString(text)
 }
 
-// inCode reports whether text occurs in the test binary or in a program under test. It caches the
-// result.
-func (x *Index) inCode(text string) bool {
+// IsInCode reports whether text, which must look like a word, occurs in the test binary or in a
+// program under test. Repeated calls for the same text give the same result.
+func (x *Index) IsInCode(text string) bool {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	if _, isKnown := x.isInCode[text]; !isKnown {
-		x.isInCode[text] = slices.ContainsFunc(x.binaries, func(name string) bool {
-			code, _ := os.ReadFile(name)
-			return bytes.Contains(code, []byte(text))
-		})
+		x.isInCode[text] = bytes.Contains(textsOfTest(), []byte(text))
+		for _, texts := range x.programs {
+			x.isInCode[text] = x.isInCode[text] || bytes.Contains(texts(), []byte(text))
+		}
 	}
 	return x.isInCode[text]
+}
+
+// textsOfTest returns the result of [textsOf] for the running test binary. Only its first call
+// reads the file.
+var textsOfTest = sync.OnceValue(func() []byte {
+	name, _ := os.Executable() // a binary that cannot be found has no texts
+	return textsOf(name)
+})
+
+// textsOf returns each run of two or more characters in the named binary that may be a part of a
+// word, followed by a space. That is a small share of the file. A file that cannot be read has none.
+func textsOf(binary string) (texts []byte) {
+	code, _ := os.ReadFile(binary)
+	start := 0
+	for i, c := range append(code, ' ') {
+		switch {
+		case 'a' <= c && c <= 'z', 'A' <= c && c <= 'Z', '0' <= c && c <= ':', c == '-', c == '_', c == '.', c == '$':
+			continue
+		case i-start >= 2:
+			texts = append(append(texts, code[start:i]...), ' ')
+		}
+		start = i + 1
+	}
+	return texts
 }
 
 // AddCall records the source line that makes a traced call, such as a publish, under the call's

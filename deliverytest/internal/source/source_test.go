@@ -32,3 +32,23 @@ func TestLocate(t *testing.T) {
 		t.Errorf("got %q for a statement in two literals in a subdirectory", got)
 	}
 }
+
+func TestIsInCode(t *testing.T) {
+	// The words are built here, so that the test binary does not contain them.
+	present, absent := strings.Repeat("qz", 4)+"_v2", strings.Repeat("qz", 5)
+	binary := filepath.Join(t.TempDir(), "program")
+	if err := os.WriteFile(binary, []byte("\x00/x"+present+"\xffqzqz\x00qzqzqz"), 0o666); err != nil {
+		t.Fatal(err)
+	}
+	x := NewIndex(".")
+	x.AddProgram(binary, "")
+	if !x.IsInCode("statement") || x.IsInCode(absent) {
+		t.Error("a word of the test binary is not found, or a word that no binary has is found")
+	}
+	if err := os.Remove(binary); err != nil {
+		t.Fatal(err)
+	}
+	if !x.IsInCode(present) {
+		t.Error("the program is read again for a second word")
+	}
+}

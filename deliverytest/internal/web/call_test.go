@@ -26,7 +26,9 @@ func TestDescribe(t *testing.T) {
 	words := source.NewIndex(".")
 	// The random ID is a literal in this file, so the index would find the ID in the test binary
 	// and take it for a word.
-	isWord := func(text string) bool { return text != "vlnaunotzjdr" && words.IsWord(text) }
+	isWord := func(text string) bool {
+		return text != "vlnaunotzjdr" && source.LooksLikeWord(text) && (len(text) <= 6 || words.IsInCode(text))
+	}
 	for _, c := range []struct{ line, header, body, want string }{
 		{"GET /v1/payment_intents/pi_123", "", "", "reads GET h/v1/payment_intents/ID; pi_123"},
 		{"POST /2010-04-01/Accounts/AC12/Messages.json", "", "", `POST h/ID/Accounts/ID/Messages.json {"(path).1": "2010-04-01", "(path).3": "AC12"}; 2010-04-01 AC12`},

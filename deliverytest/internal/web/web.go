@@ -27,10 +27,9 @@ import (
 )
 
 // NewBackend returns the description from which the test engine starts proxies for the stubbed HTTP
-// API at name, which has the form HOST or HOST:PORT. isWord reports whether a segment of a path is
-// a fixed word such as "orders" rather than an ID, as [op.Host.IsWord] does.
-func NewBackend(name string, isWord func(string) bool) *op.Backend {
-	return &op.Backend{Name: name, IsWeb: true, Open: func() (op.Server, error) { return host{name, isWord}, nil }}
+// API at name, which has the form HOST or HOST:PORT.
+func NewBackend(name string) *op.Backend {
+	return &op.Backend{Name: name, IsWeb: true, Open: func() (op.Server, error) { return host{name: name}, nil }}
 }
 
 // Handle makes h the handler for the requests that a process sends to a stubbed HTTP API. client is
@@ -38,10 +37,14 @@ func NewBackend(name string, isWord func(string) bool) *op.Backend {
 func Handle(process op.Host, client op.Client, h http.Handler) {
 	c := client.(*proxy)
 	keys := process.State("keys of "+c.name, func() (any, func() (any, error)) { return new(sync.Map), nil })
-	c.stub.Store(&stub{h, keys.(*sync.Map), func(reuse op.KeyReuse) bool { return process.RefusesKey(c.name, reuse) }})
+	c.stub.Store(&stub{h, keys.(*sync.Map), process})
 }
 
-func (h host) Connect(gate op.Gate, _ *net.TCPAddr) op.Client { return &proxy{host: h, gate: gate} }
+func (h host) Connect(gate op.Gate, _ *net.TCPAddr) op.Client {
+	x := &proxy{host: h, gate: gate}
+	x.isWord = func(text string) bool { return x.stub.Load().process.IsWord(text) }
+	return x
+}
 
 func (host) Close() error { return nil }
 
@@ -65,8 +68,8 @@ type stub struct {
 	// keys maps each idempotency key to its *keyHistory. All processes of the run share the map.
 	keys *sync.Map
 
-	// refuses reports whether the API refuses a key that comes with another request.
-	refuses func(op.KeyReuse) bool
+	// process is the process whose requests the handler gets.
+	process op.Host
 }
 
 // A buffered is a connection whose first bytes have already been read into a buffer. Its Read
@@ -216,7 +219,8 @@ func (x *proxy) apply(o op.Operation, key string, r *http.Request, body []byte) 
 	}
 	history.Lock()
 	defer history.Unlock()
-	switch first, isRefused := history.lookUp(use, p.refuses); {
+	refuses := func(reuse op.KeyReuse) bool { return p.process.RefusesKey(x.name, reuse) }
+	switch first, isRefused := history.lookUp(use, refuses); {
 	case isRefused:
 		const why = "the idempotency key has been used for another request"
 		response.Remark = x.name + " responds with the status 422: " + why

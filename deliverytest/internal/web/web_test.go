@@ -20,7 +20,7 @@ func (c *counter) ServeHTTP(http.ResponseWriter, *http.Request) { c.Add(1) }
 // post makes handler the stub behind the proxy c, and sends a POST request to the proxy's address.
 // It returns an error unless the response has the status 200.
 func post(c op.Client, addr string, handler http.Handler) error {
-	c.(*proxy).stub.Store(&stub{handler: handler, keys: new(sync.Map)})
+	c.(*proxy).stub.Store(&stub{handler, new(sync.Map), wordyHost{}})
 	client := &http.Client{Transport: new(http.Transport)}
 	response, err := client.Post("http://"+addr+"/charges", "text/plain", nil)
 	if err != nil {
@@ -34,7 +34,12 @@ func post(c op.Client, addr string, handler http.Handler) error {
 	return err
 }
 
-var testBackend = NewBackend("pay.example", func(string) bool { return true })
+// A wordyHost is a process that takes each segment of a path for a fixed word.
+type wordyHost struct{ op.Host }
+
+func (wordyHost) IsWord(string) bool { return true }
+
+var testBackend = NewBackend("pay.example")
 
 func TestProxy(t *testing.T) {
 	var requests counter
@@ -88,6 +93,28 @@ func TestResponseOperation(t *testing.T) {
 		isSupported := verdict == op.Pass || verdict == op.Fail || verdict == op.Cut
 		if requests.Load() != 1 || (err == nil) != (verdict == op.Pass) || g.hasRefused.Load() == isSupported {
 			t.Errorf("%v: %d requests, error %v, refused %t", verdict, requests.Load(), err, g.hasRefused.Load())
+		}
+	}
+}
+
+func TestHeadKeepsLength(t *testing.T) {
+	server, err := testBackend.Open()
+	if err != nil {
+		t.Fatal(err)
+	}
+	l, err := op.Listen(server, new(responseGate))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer l.Close()
+	for name, handler := range map[string]http.HandlerFunc{
+		"a header": func(w http.ResponseWriter, _ *http.Request) { w.Header().Set("Content-Length", "5") },
+		"a body":   func(w http.ResponseWriter, _ *http.Request) { io.WriteString(w, "photo") },
+	} {
+		l.Client.(*proxy).stub.Store(&stub{handler, new(sync.Map), wordyHost{}})
+		response, err := (&http.Client{Transport: new(http.Transport)}).Head("http://" + l.Addr() + "/photo")
+		if err != nil || response.ContentLength != 5 {
+			t.Errorf("a handler that writes %s gives %+v, %v", name, response, err)
 		}
 	}
 }
