@@ -38,8 +38,8 @@ func (p *Process) RefusesKey(api string, reuse op.KeyReuse) bool {
 		return false
 	case r.watch.Mode != idle.FaultFree:
 	case isOnOtherPath:
-		r.giveUpLocked(judge.Misuse, conflict.String()+". Give each request a key of its own.\n"+
-			strings.Join(conflict.Advice(r.Method), "\n"))
+		r.giveUpLocked(judge.Misuse, fmt.Sprintf("%v.\n%s\nOtherwise give each request a key of its own",
+			conflict, strings.Join(conflict.Advice(r.Method), "\n")))
 	default:
 		r.giveUpLocked(judge.Misuse, fmt.Sprintf("%v. Give each request a key of its own", conflict))
 	}

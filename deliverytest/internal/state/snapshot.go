@@ -341,8 +341,8 @@ func (r Row) String() string {
 // Changed returns the sorted names of the fields whose values differ between r and other, or nil
 // if there are none. It does not compare headers.
 func (r Row) Changed(other Row) (names []string) {
-	both := Row{}
-	maps.Copy(both, r)
+	r, other = r.unfolded(), other.unfolded()
+	both := maps.Clone(r)
 	maps.Copy(both, other)
 	for _, name := range sortedKeys(both) {
 		if r[name] != other[name] && !strings.HasPrefix(name, headerPrefix) {
