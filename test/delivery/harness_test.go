@@ -43,7 +43,7 @@ func flawCases() []testCase {
 }
 
 func allCases() []testCase {
-	return slices.Concat(flawCases(), resultCases(), compareCases(), acceptCases(), storedCases(), driverCases(), misuseCases(), httpCases(), lateAnswerCases(), quotingCases())
+	return slices.Concat(flawCases(), resultCases(), compareCases(), acceptCases(), storedCases(), driverCases(), misuseCases(), httpCases(), lateAnswerCases(), quotingCases(), realismCases())
 }
 
 // TestMain has more cases run at once than there are processors, since those of programs mostly wait.
@@ -66,7 +66,7 @@ const caseVariable = "DELIVERY_CASE"
 
 func TestChild(t *testing.T) {
 	name := os.Getenv(caseVariable)
-	for _, c := range slices.Concat(allCases(), auxiliaryCases(), programCases(), serverCases(), closedCases(), operationCases(), flowCases(), timedCases(), mysqlCases(), redisCases(), verdictCases(), []testCase{orphans, masked, noDatabase, tenStatements(10), tenStatements(100)}) {
+	for _, c := range slices.Concat(allCases(), auxiliaryCases(), programCases(), serverCases(), closedCases(), operationCases(), flowCases(), timedCases(), mysqlCases(), redisCases(), verdictCases(), []testCase{orphans, masked, sealedBody, noDatabase, tenStatements(10), tenStatements(100)}) {
 		if c.name == name {
 			t.Cleanup(func() { checkGoroutines(t) })
 			c.test(t)

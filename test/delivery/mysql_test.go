@@ -28,7 +28,7 @@ var mysqlSample = []string{
 	"inbox", "checkOutside", "singleInsertWithoutKey", "ackOnFailure", "lostUpdate", "guardUnderLock", "guardWithoutLock", "outbox", "relayWithoutLock", "relayMarksFirst",
 	"eventWithUniqueKey", "eventWithoutUniqueKey",
 	"a lease in whole seconds", "a gap that is locked", "an error that is ignored", "a deadlock that is retried", "a deadlock that is ignored",
-	"a transaction that is repeated", "a statement that is repeated", "sqlx without its check", "GORM without its check",
+	"a transaction that is repeated", "a statement that is repeated", "a locking read that is repeated", "sqlx without its check", "GORM without its check",
 }
 
 func TestMySQL(t *testing.T) {
@@ -79,6 +79,7 @@ func mysqlCases() []testCase {
 				return afterDeadlock(func() error { return run(ctx, tx, creditSQL, e.Account, e.Cents) })
 			})
 		}))},
+		lockingReadCase(),
 
 		{name: "a gap that is locked", only: duplicateRace, test: messages(newService("CREATE TABLE payments (id text)", insertUnlessSeen))},
 

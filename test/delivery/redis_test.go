@@ -39,6 +39,7 @@ const (
 
 func redisCases() []testCase {
 	cases := slices.Concat(markCases(), lockCases(), cacheCases(), atomicCases(), hiddenRedisCases(), redisClientCases(), tallyCases(), redisMisuseCases())
+	cases = append(cases, shortCodeCase())
 	for i := range cases {
 		cases[i].name = "redis " + cases[i].name
 	}
