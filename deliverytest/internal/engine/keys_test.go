@@ -65,7 +65,7 @@ func TestIdempotencyKeys(t *testing.T) {
 		{name: "the second path is ignored", service: twoPaths(""), configure: ignoring("call:POST pay.example/transfers")},
 		{
 			name: "a second path only after a fault", service: careless, only: "lost answer.*charges",
-			fails: []string{severalPaths}, says: "422",
+			fails: []string{severalPaths}, says: "422 Unprocessable Entity, after pay.example has refused an idempotency key",
 		},
 		{
 			name: "a new reference in each attempt", service: withFresh("reference"), only: "lost answer",

@@ -29,7 +29,9 @@ func (j *Judge) advice(g *group) (lines []string) {
 				"or to store what was sent.",
 		}
 	}
-	lines = j.keyAdvice(g.Outcome)
+	if c := g.refusedKey(); c != nil {
+		lines = append([]string{"In this run, " + c.String() + "."}, c.Advice(j.Method)...)
+	}
 	// A timeout gets no Accept: its scenario has not finished, so accepting the timeout would hide
 	// any bug that the scenario could find.
 	if g.problem() != TimedOut {
@@ -157,7 +159,7 @@ func (j *Judge) usualFix(g *group) fault.Fix {
 	switch w := g.results[0]; {
 	case w.name == earlyAck:
 		return fault.Fix{Text: "acknowledge a message only after its work is stored", Rule: "earlyack"}
-	case j.keyAdvice(g.Outcome) != nil:
+	case g.refusedKey() != nil:
 		return fault.Fix{Text: "send the same request with each attempt, and to give each other request a key of its own", Rule: "effectunkeyed"}
 	case w.isInconclusive, w.name == string(RareExit):
 		return fault.Fix{}

@@ -62,12 +62,11 @@ func (c KeyConflict) Advice(method plan.Method) []string {
 	return []string{"If the provider allows that, add to Ignore: " + strings.Join(patterns, ", ")}
 }
 
-// keyAdvice returns the lines of a report about the first idempotency key that an API has refused in
-// the outcome o, or nil if none was refused.
-func (j *Judge) keyAdvice(o *Outcome) []string {
-	for _, c := range o.KeyConflicts {
+// refusedKey returns the first conflict in o for which an API has refused a request, or nil.
+func (o *Outcome) refusedKey() *KeyConflict {
+	for i, c := range o.KeyConflicts {
 		if !c.IsAccepted {
-			return append([]string{"In this run, " + c.String() + "."}, c.Advice(j.Method)...)
+			return &o.KeyConflicts[i]
 		}
 	}
 	return nil

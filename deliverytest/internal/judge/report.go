@@ -75,6 +75,9 @@ func (f *failure) summary() string {
 	if others := len(namesOf(f.results)) - 1; others > 0 {
 		text += fmt.Sprintf(" (and %d more)", others)
 	}
+	if c := f.refusedKey(); c != nil {
+		text += ", after " + c.API + " has refused an idempotency key"
+	}
 	switch {
 	case w.name == string(RareExit):
 		return "sometimes, without any fault, " + text
