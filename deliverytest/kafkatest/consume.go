@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"net"
 	"slices"
+	"strings"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -138,8 +139,7 @@ func startAtFirst(r *kmsg.OffsetFetchResponse) {
 // counts as a separate acknowledgement.
 func (c *client) commit(x *exchange, request *kmsg.OffsetCommitRequest) ([]byte, error) {
 	offsets := map[string]int64{}
-	var own []string
-	isAck := false
+	var own, tested []string
 	c.mu.Lock()
 	for _, t := range request.Topics {
 		for _, p := range t.Partitions {
@@ -148,14 +148,15 @@ func (c *client) commit(x *exchange, request *kmsg.OffsetCommitRequest) ([]byte,
 			switch {
 			case p.Offset <= c.commits[subscription{request.Group, topic}]:
 			case c.hasTestMessage[topic]:
-				isAck = true
+				tested = append(tested, topic)
 			default:
 				own = append(own, topic)
 			}
 		}
 	}
 	c.mu.Unlock()
-	if isAck && !op.Acknowledge(c.gate, "commits the offset", "") {
+	slices.Sort(tested)
+	if tested != nil && !op.Acknowledge(c.gate, "commits the offset in "+strings.Join(tested, " and "), "") {
 		return nil, net.ErrClosed
 	}
 	for _, topic := range own {

@@ -31,6 +31,9 @@ type publish struct {
 	// outcome says whether kfake, the in-process broker, has stored the record.
 	outcome op.Outcome
 
+	// refusal is the error with which kfake has refused the record, or nil.
+	refusal *kerr.Error
+
 	// isStopped is true if the record's topic is listed in the test option StopAt, so that no
 	// consumer may get the record.
 	isStopped bool
@@ -82,6 +85,9 @@ func (c *client) produce(x *exchange, request *kmsg.ProduceRequest) ([]byte, err
 		err = net.ErrClosed
 	}
 	for _, p := range asked {
+		if p.refusal != nil {
+			op.RecordRefusal(c.gate, op.Refusal{Message: p.Message, Why: p.refusal.Message, Advice: p.advice()})
+		}
 		switch verdict := p.after(op.Response{Outcome: p.outcome}); verdict {
 		case op.Pass:
 		case op.Fail, op.Cut:
@@ -95,6 +101,14 @@ func (c *client) produce(x *exchange, request *kmsg.ProduceRequest) ([]byte, err
 		return nil, err
 	}
 	return response, nil
+}
+
+// advice says what the test can add so that kfake takes the record that it has refused, or is empty.
+func (p *publish) advice() string {
+	if p.refusal != kerr.UnknownTopicOrPartition {
+		return ""
+	}
+	return fmt.Sprintf("To create the topic, which has only the partition 0, call kafkatest.Addr(p, %q) in Start", p.Topic)
 }
 
 // store forwards a produce request to kfake, notes in publishes which records kfake has stored, and
@@ -136,7 +150,7 @@ func (c *client) decode(request *kmsg.ProduceRequest) (publishes []*publish, err
 	return publishes, nil
 }
 
-// noteStored marks each record in publishes as stored if the broker's response says that it is. It
+// noteStored marks each record in publishes as stored or refused, as the broker's response says. It
 // also records the new end offset of each topic.
 func (c *client) noteStored(response *kmsg.ProduceResponse, publishes []*publish) {
 	c.mu.Lock()
@@ -146,7 +160,11 @@ func (c *client) noteStored(response *kmsg.ProduceResponse, publishes []*publish
 		for _, partition := range t.Partitions {
 			offset := partition.BaseOffset
 			for _, p := range publishes {
-				if p.Topic != topic || partition.ErrorCode != 0 {
+				if p.Topic != topic {
+					continue
+				}
+				if partition.ErrorCode != 0 {
+					p.refusal = kerr.TypedErrorForCode(partition.ErrorCode)
 					continue
 				}
 				// Count the record as stored only if its offset is new. When an idempotent producer

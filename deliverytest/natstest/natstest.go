@@ -11,8 +11,7 @@
 //	},
 //
 // Each run has its own empty server, which runs inside the test process and accepts any credentials.
-// If a stream belongs to another service, create the stream in Start, with a client that connects to
-// [URL].
+// If a stream belongs to another service, create it with [Stream].
 //
 // The final state shows a published message with its subject as the topic, and with its headers and
 // body. The message's ID is the header Nats-Msg-Id, or else a header with a name such as id,
@@ -24,6 +23,7 @@ package natstest
 
 import (
 	"context"
+	"fmt"
 
 	"github.com/deliverylint/deliverylint/deliverytest"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
@@ -38,6 +38,17 @@ var backend = &op.Backend{Name: "NATS", Port: 4222, Open: open}
 func URL(p *deliverytest.Process) string {
 	_, addr := attach(p)
 	return "nats://" + addr
+}
+
+// Stream creates a stream that belongs to another service, and that stores the given subjects on
+// disk. The subjects may have wildcards, as in "orders.>". Call it in the test's Start function,
+// before the code under test connects. Any error fails the test.
+func Stream(p *deliverytest.Process, name string, subjects ...string) {
+	if c, _ := attach(p); c != nil {
+		if err := c.createForeign(name, subjects); err != nil {
+			op.HostOf(p).Refuse(fmt.Sprintf("creating the stream %q: %v", name, err))
+		}
+	}
 }
 
 // A Message is a NATS message that the test sends to the service.

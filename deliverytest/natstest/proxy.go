@@ -43,12 +43,16 @@ type connection struct {
 	// pings counts the PING commands that the client has sent on this connection.
 	pings int
 
-	// awaitedMu guards awaited.
+	// awaitedMu guards awaited and unstored.
 	awaitedMu sync.Mutex
 
 	// awaited holds the publishes that a stream has not confirmed or rejected yet, by their reply
 	// subjects.
 	awaited map[string]pendingPublish
+
+	// unstored holds the messages that no stream stores and that wait for a response, by their
+	// reply subjects.
+	unstored map[string]op.Message
 }
 
 // A packet is one command of the NATS protocol, such as PUB or PING, in either direction. It
@@ -118,6 +122,7 @@ func (c *client) Serve(_ context.Context, conn net.Conn) {
 		return
 	}
 	x := &connection{client: c, conn: conn, upstream: upstream, awaited: map[string]pendingPublish{}}
+	x.unstored = map[string]op.Message{}
 	c.mu.Lock()
 	c.connections++
 	x.number = c.connections
@@ -299,7 +304,7 @@ func (x *connection) acknowledge(pkt packet) error {
 		}
 		x.gate.Requeued(requeue)
 	case "+TERM":
-		if !op.Acknowledge(x.gate, "terminates the message", "") {
+		if !op.Reject(x.gate, "terminates the message") {
 			return net.ErrClosed
 		}
 	default:
@@ -343,7 +348,12 @@ func (x *connection) deliver(pkt packet) packet {
 	x.awaitedMu.Lock()
 	p, isAwaited := x.awaited[pkt.args[0]]
 	delete(x.awaited, pkt.args[0])
+	m, isUnstored := x.unstored[pkt.args[0]]
+	delete(x.unstored, pkt.args[0])
 	x.awaitedMu.Unlock()
+	if isUnstored && pkt.saysNoResponders() {
+		op.RecordRefusal(x.gate, unanswered(m))
+	}
 	if !isAwaited {
 		x.noteMessage(pkt)
 	} else if !x.finishPublish(p, pkt) {

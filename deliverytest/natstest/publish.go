@@ -86,6 +86,9 @@ func (x *connection) publish(pkt packet) error {
 		// No stream stores the subject, so the publisher gets the error "no responders", unless the
 		// service itself subscribes to the subject and replies.
 		x.gate.Note("publishes to " + subject + ", which no stream stores")
+		x.awaitedMu.Lock()
+		x.unstored[reply] = pkt.message()
+		x.awaitedMu.Unlock()
 		return x.forward(pkt)
 	case stream.Config.Storage == natsd.MemoryStorage && !s.isReplicated(stream.Name):
 		risk = op.Transient
@@ -121,7 +124,7 @@ func (x *connection) publish(pkt packet) error {
 	case op.Pass:
 		if reply != "" {
 			x.awaitedMu.Lock()
-			x.awaited[reply] = pendingPublish{publishing.Name, success, after}
+			x.awaited[reply] = pendingPublish{publishing.Name, m, success, after}
 			x.awaitedMu.Unlock()
 			return x.pass(pkt, stream, isStopped)
 		}
@@ -166,6 +169,9 @@ type pendingPublish struct {
 	// name identifies the publish in error messages, such as "publish orders.paid".
 	name op.Name
 
+	// message is the message that the client has published.
+	message op.Message
+
 	// success is what the proxy tells the test engine if the stream accepts the message: usually
 	// [op.Stored], which adds the message to the final state.
 	success op.Outcome
@@ -183,6 +189,9 @@ func (x *connection) finishPublish(p pendingPublish, pkt packet) bool {
 	var stored jetstream.PubAck
 	if json.Unmarshal(pkt.body, &stored) == nil && stored.Sequence > 0 && !stored.Duplicate {
 		response.Outcome = p.success
+	}
+	if why := whyRefused(pkt); why != "" {
+		op.RecordRefusal(x.gate, op.Refusal{Message: p.message, Why: why})
 	}
 	switch verdict := p.after(response); verdict {
 	case op.Pass:

@@ -269,9 +269,15 @@ func (x *connection) translate(f frame) (response *frame, note string) {
 	ch.hidesContent = false
 	switch m := method(d.number(4)); m {
 	case channelClose, connectionClose:
-		x.forget(f.channel)
 		code := d.bytes(2)
 		text := x.shown(d.shortString())
+		if ch.publish != nil {
+			ch.publish.closeReason = text
+		}
+		if name := missingExchange.FindStringSubmatch(text); name != nil {
+			x.wanted[name[1]] = true
+		}
+		x.forget(f.channel)
 		return replace(call(m).raw(code).shortString(text).raw(d.rest)), "RabbitMQ responds: " + text
 	case channelCloseOk:
 		x.forget(f.channel)

@@ -67,6 +67,10 @@ type publish struct {
 	// confirmation is basicAck or basicNack once the broker has responded, and 0 until then.
 	confirmation method
 
+	// closeReason says why the channel has been closed before the broker could confirm the publish.
+	// It is empty if the channel is open, or has ended with the client's connection.
+	closeReason string
+
 	// confirmed is closed when the broker has responded to the publish, or has closed the channel.
 	confirmed chan struct{}
 
@@ -116,7 +120,14 @@ func (x *connection) publish(r request) error {
 	p.finish = sync.OnceValue(func() op.Verdict {
 		x.mu.Lock()
 		outcome := p.outcome()
+		refusal := op.Refusal{Message: m, Why: p.whyRefused()}
+		if !x.hasExchange(p.exchange) {
+			refusal.Advice = adviceOn(p.exchange)
+		}
 		x.mu.Unlock()
+		if refusal.Why != "" {
+			op.RecordRefusal(x.gate, refusal)
+		}
 		return after(op.Response{Outcome: outcome})
 	})
 	defer p.finish()
@@ -140,6 +151,7 @@ func (x *connection) publish(r request) error {
 	frames := append([]frame{payload.on(r.channel)}, content...)
 	x.mu.Lock()
 	if ch.isClosing {
+		p.closeReason = "the broker has closed the channel"
 		x.mu.Unlock()
 		return nil
 	}
@@ -230,6 +242,18 @@ func (c *confirms) noteResponse(m method, channel uint16) *frame {
 		close(p.confirmed)
 	}
 	return nil
+}
+
+// whyRefused returns the reason for which the broker has refused the publish without any fault, or
+// "" if it has not. The caller must hold server.mu.
+func (p *publish) whyRefused() string {
+	switch {
+	case p.verdict != op.Pass:
+		return ""
+	case p.confirmation == basicNack:
+		return "it responds with basic.nack, as it does for a full queue"
+	}
+	return p.closeReason
 }
 
 // outcome reports what has become of the published message. It is dropped if it got a fault or the

@@ -18,8 +18,8 @@
 // but the service does not see that prefix. The broker's user needs no permission for other names.
 // The queues and exchanges are deleted after the run, or expire a minute after a test was killed.
 //
-// If an exchange or a queue belongs to another service, declare the exchange or queue in Start, with
-// a client that connects to [URL].
+// If an exchange belongs to another service, declare it with [Exchange]. Declare the queue of another
+// service in Start, with a client that connects to [URL].
 //
 // The final state shows a published message under the topic EXCHANGE:KEY, or under KEY if the message
 // goes to the default exchange. It shows the body, the headers, and the properties type,
@@ -31,6 +31,7 @@ package rabbitmqtest
 
 import (
 	"context"
+	"fmt"
 
 	"github.com/deliverylint/deliverylint/deliverytest"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
@@ -46,6 +47,18 @@ var backend = &op.Backend{Name: "RabbitMQ", Port: 5672, Open: open}
 func URL(p *deliverytest.Process) string {
 	_, addr := op.HostOf(p).Attach(backend)
 	return "amqp://guest:guest@" + addr + "/"
+}
+
+// Exchange declares a durable exchange that belongs to another service, so that the code under test
+// can publish to it or bind a queue to it. kind is "direct", "fanout", "headers" or "topic". Call it
+// in the test's Start function, before the code under test connects. Any error fails the test.
+func Exchange(p *deliverytest.Process, name, kind string) {
+	host := op.HostOf(p)
+	if c, _ := host.Attach(backend); c != nil {
+		if err := c.(*client).declareForeign(name, kind); err != nil {
+			host.Refuse(fmt.Sprintf("declaring the exchange %q: %v", name, err))
+		}
+	}
 }
 
 // A Message is a persistent AMQP message that the test sends to the service.

@@ -298,13 +298,16 @@ func (x *connection) acknowledge(r request, f frame) error {
 		isMultiple = false
 		requeues = bits&1 != 0
 	}
-	text := "rejects the message"
-	if r.method == basicAck {
-		text = "acknowledges the message"
-	}
-	if requeues {
+	mayPass := true
+	switch {
+	case requeues:
 		x.gate.Note("requeues the message")
-	} else if !op.Acknowledge(x.gate, text, "") {
+	case r.method == basicAck:
+		mayPass = op.Acknowledge(x.gate, "acknowledges the message", "")
+	default:
+		mayPass = op.Reject(x.gate, "rejects the message")
+	}
+	if !mayPass {
 		return net.ErrClosed
 	}
 	x.mu.Lock()

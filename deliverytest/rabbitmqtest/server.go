@@ -112,6 +112,10 @@ type server struct {
 	// alternate exchange.
 	alternates map[string]string
 
+	// wanted holds the names of the exchanges that a client or the test has used when they did not
+	// exist.
+	wanted map[string]bool
+
 	// topology records the exchanges and bindings that the service has declared, from which the
 	// proxy predicts which queues get a message.
 	topology
@@ -145,6 +149,7 @@ func open() (op.Server, error) {
 	s.topology = topology{map[string]string{}, map[binding]bool{}}
 	s.published = map[route]bool{}
 	s.alternates = map[string]string{}
+	s.wanted = map[string]bool{}
 	s.conn, err = amqp.Dial(address)
 	if err != nil {
 		return nil, fmt.Errorf("cannot connect to RabbitMQ at %s: %w", s.address(), err)
@@ -253,13 +258,20 @@ func (s *server) exchange(name string) (string, error) {
 		if s.hasBuiltIn[name] {
 			return nil
 		}
-		args := amqp.Table{alternateExchange: s.prefix + anchor}
-		if err := ch.ExchangeDeclare(real, builtIn[name], name != "", true, false, false, args); err != nil {
-			return err
-		}
-		s.hasBuiltIn[name] = true
-		return ch.ExchangeBind(s.prefix+anchor, "", real, false, nil)
+		err := s.declareOn(ch, real, builtIn[name], name != "")
+		s.hasBuiltIn[name] = err == nil
+		return err
 	})
+}
+
+// declareOn uses the test's own channel ch to declare an exchange that lasts as long as the run.
+// real is the exchange's name on the broker.
+func (s *server) declareOn(ch *amqp.Channel, real, kind string, isDurable bool) error {
+	args := amqp.Table{alternateExchange: s.prefix + anchor}
+	if err := ch.ExchangeDeclare(real, kind, isDurable, true, false, false, args); err != nil {
+		return err
+	}
+	return ch.ExchangeBind(s.prefix+anchor, "", real, false, nil)
 }
 
 // shown returns text with the run's prefix removed from the names of queues and exchanges, so that

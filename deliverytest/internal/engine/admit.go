@@ -118,6 +118,9 @@ func (r *run) recordProgress(p *Process, w *work, o op.Operation, effect fault.E
 	if o.IsOutgoing() || effect.GivesError() || effect.Then == fault.Kill {
 		w.hasTried = true
 	}
+	if o.IsRejection {
+		r.cluesOf(w.Message).isRejected = true
+	}
 	if o.IsOutgoing() && !w.HasPolled() && !w.began.IsZero() {
 		r.sendDelay = max(r.sendDelay, now.Sub(w.began), time.Nanosecond)
 	}

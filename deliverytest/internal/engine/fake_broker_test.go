@@ -5,6 +5,7 @@ package engine
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"maps"
 	"net"
 	"slices"
@@ -23,6 +24,8 @@ type brokerConfig struct {
 	isLog bool
 	// isExchange makes the broker pass a topic without a queue on to another service, as RabbitMQ does.
 	isExchange bool
+	// refusals is how many publishes the broker refuses before it takes one.
+	refusals int
 	// risk is the risk of each publish.
 	risk op.Risk
 }
@@ -196,6 +199,15 @@ func (x *brokerProxy) publish(m op.Message) error {
 	default:
 		panic("the fake broker gets the wrong verdict")
 	}
+	x.mu.Lock()
+	x.refusals--
+	isRefused := x.refusals >= 0
+	x.mu.Unlock()
+	if isRefused {
+		op.RecordRefusal(x.gate, op.Refusal{Message: m, Why: "no such exchange", Advice: "Declare it"})
+		after(op.Response{})
+		return errors.New("refused")
+	}
 	response := op.Response{Outcome: op.Stored}
 	isRouted := isStopped || x.enqueue(&queued{topic: m.Topic, body: string(m.Body), isOwn: true})
 	if !isRouted && x.isExchange {
@@ -281,14 +293,18 @@ func (s *subscription) next(ctx context.Context) (received, bool) {
 	return received{}, false
 }
 
-func (r received) ack() {
+func (r received) ack() { r.settle(false) }
+
+// settle acknowledges the message, or finally rejects it.
+func (r received) settle(rejects bool) {
 	s := r.from
 	s.conn.roundTrip(func() error {
 		ownTopic := ""
 		if r.message.isOwn {
 			ownTopic = r.message.topic
 		}
-		if !op.Acknowledge(s.gate, "acknowledges the message", ownTopic) {
+		if rejects && !op.Reject(s.gate, "rejects the message") ||
+			!rejects && !op.Acknowledge(s.gate, "acknowledges the message", ownTopic) {
 			return errCut
 		}
 		s.mu.Lock()

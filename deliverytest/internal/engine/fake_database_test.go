@@ -5,6 +5,7 @@ package engine
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"hash/crc32"
 	"maps"
 	"net"
@@ -24,6 +25,9 @@ type row struct {
 	Version int       `json:"version"`
 	Due     time.Time `json:"due,omitzero"`
 }
+
+// orphans is a table on which each statement violates a foreign key.
+const orphans = "orphans"
 
 // A rowKey identifies a row in the whole database.
 type rowKey struct{ table, id string }
@@ -158,6 +162,10 @@ func (s *session) execute(o op.Operation, body func(*session) []row) ([]row, err
 		panic("the fake database gets the wrong verdict")
 	}
 
+	if o.Name.Target == orphans {
+		after(op.Response{HasFailed: true, Remark: "The database responds: this violates foreign key constraint"})
+		return nil, errors.New("internal error")
+	}
 	s.mu.Lock()
 	rows := body(s)
 	s.mu.Unlock()

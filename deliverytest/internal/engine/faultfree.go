@@ -69,7 +69,7 @@ func (t *Test) newTemplate() (*template, error) {
 	}
 	p, err := r.spawn(nil, false) // Start may create tables too
 	if err != nil {
-		return nil, r.explain(err)
+		return nil, r.explain(r.withCause(err))
 	}
 	if len(p.ports) > 0 { // a program may still write to its database after it has opened its port
 		p.awaitSettling()
@@ -143,11 +143,12 @@ var errDeadLetter = errors.New("a message ends as a dead letter. If it should, g
 const reopenAdvice = "Start must open the database anew on Process.URL, each time that it is called"
 
 // checkFaultFreeRun returns an error if comparing scenarios with the first fault-free run would
-// prove nothing: the service bypasses the proxies, a message changes nothing, or a pattern in
-// StopAt matches nothing. unused is a further such error that the caller has found, or nil.
+// prove nothing: a broker refuses a publish, the service bypasses the proxies, a message changes
+// nothing, or a pattern in StopAt matches nothing. unused is a further such error that the caller
+// has found, or nil.
 func (t *Test) checkFaultFreeRun(unused error) error {
 	r := t.first
-	err := cmp.Or(r.eachStore(checkBypass), unused)
+	err := cmp.Or(r.withHints(r.checkRefusals()), r.eachStore(checkBypass), unused)
 	for i := 0; i < len(t.Messages) && err == nil; i++ {
 		err = t.checkEffect(i)
 	}
@@ -196,8 +197,19 @@ func (t *Test) checkEffect(i int) error {
 	default:
 		return nil
 	}
-	return fmt.Errorf("%s succeeds, but %s. The service may take it for a duplicate, its row may be missing, or it may set what is stored already.\n"+
-		"Ignored fields, generated IDs and recent times do not count as changes", t.Method.NameOf(i), what)
+	r, name := t.first, t.Method.NameOf(i)
+	isRejected := false
+	r.locked(func() { isRejected = r.cluesOf(i).isRejected })
+	ending := "succeeds"
+	if t.Works[i].Delivery != nil { // a consumer may also acknowledge a message that has failed
+		ending = "is acknowledged"
+	}
+	err := fmt.Errorf("%s %s, but %s. The service may take it for a duplicate, its row may be missing, or it may set what is stored already.\n"+
+		"Ignored fields, generated IDs and recent times do not count as changes", name, ending, what)
+	if isRejected {
+		err = fmt.Errorf("the program rejects %s, which %s. Send a message that the program can handle", name, what)
+	}
+	return r.withHints(r.withClues(i, err))
 }
 
 // finalStateOf is like [Test.deliverInOrder], but makes only one run for each order of messages,

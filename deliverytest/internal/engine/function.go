@@ -342,7 +342,7 @@ func (t *Test) makeFaultFreeRunOfFunction() error {
 		t.faultFreeRun, err = r.runFaultFree()
 	}
 	if err = cmp.Or(r.err(), err); err != nil {
-		return r.explain(cmp.Or(t.staleConnection(r), err))
+		return r.explain(cmp.Or(t.staleConnection(r), r.withCause(err)))
 	}
 	r.locked(func() {
 		t.first = r

@@ -132,6 +132,9 @@ func (r *run) decidePublish(through *Process, o op.Operation) decision {
 		if response.Outcome == op.Forwarded && p.work != nil {
 			p.work.Unrouted[m.Topic] = true
 		}
+		if response.Outcome != op.Dropped {
+			r.forgetRefusals(m)
+		}
 		switch key := [2]string{m.Topic, m.ID}; {
 		case response.Outcome == op.Dropped:
 			// The publish has failed, or the broker has discarded it.
@@ -214,6 +217,9 @@ func (r *run) decideStatement(through *Process, o op.Operation) decision {
 		}
 		if hasFoundWork := p.Receives(request, response, time.Now()); hasFoundWork {
 			r.trace.Operation(p.name, o.Text, "")
+		}
+		if o.IsStatement() && !request.IsBackground && p.work != nil {
+			r.collectClues(p.work, o, response)
 		}
 		if o.IsDelete() && !response.HasFailed && !request.IsBackground && p.work != nil {
 			r.deleted[deletion{p.work.Message, o.Name}] += response.Rows

@@ -452,6 +452,7 @@ func (prog *program) checkTime(c *call, multiple time.Duration) error {
 	lacksAck := last != "" && w.Delivery != nil && w.Counts[op.Acknowledgement] == 0
 	// A program that still waits for one of the test's servers is not to blame for its silence.
 	lacksAck = lacksAck && !p.IsBusy()
+	hasClue := isFirst && w != nil && prog.hasClue(w.Message)
 	prog.mu.Unlock()
 
 	limit = limit.Round(time.Second)
@@ -472,7 +473,10 @@ func (prog *program) checkTime(c *call, multiple time.Duration) error {
 		if w.Delivery.Log != "" {
 			text += ". The commit of a later message would cover it"
 		}
-		return prog.giveUp(judge.Unacknowledged, text+". If it waits longer on purpose, raise Timeout")
+		if !hasClue {
+			text += ". If it waits longer on purpose, raise Timeout"
+		}
+		return prog.giveUp(judge.Unacknowledged, text)
 	}
 	return prog.giveUp(judge.TimedOut, text+last+hint)
 }

@@ -143,7 +143,7 @@ func (r *run) learnProgram(isSecond bool) (ff faultFreeRun, err error) {
 	if err == nil {
 		err = r.awaitRelay(ff)
 	}
-	return ff, r.suggestStopAt(cmp.Or(r.err(), err))
+	return ff, r.withCause(r.suggestStopAt(cmp.Or(r.err(), err)))
 }
 
 // deliverOnce sends each message once to the program, and returns the program's requests and the

@@ -139,6 +139,10 @@ type run struct {
 	// refused holds the local addresses that the program has dialed in vain as it started. They are
 	// an error unless the program itself listens on them later.
 	refused []sandbox.Address
+	// refusals holds the publishes that a broker has refused by itself, and has not taken since.
+	refusals []refusal
+	// clues holds what may explain the failure of a message, by the message's index.
+	clues map[int]*clues
 	// sentSecrets holds the values in the service's HTTP requests that may be secrets, such as
 	// tokens.
 	sentSecrets []string
@@ -226,6 +230,7 @@ func (t *Test) newRun(from *template) (*run, error) {
 	r.states = map[string]*sharedState{}
 	r.deduplicated = map[[2]string]bool{}
 	r.deleted = map[deletion]int{}
+	r.clues = map[int]*clues{}
 	r.changed.L = &r.mu
 	r.watch = idle.Watch{Profile: new(idle.Profile), Faults: &r.faults}
 	r.clock = state.Clock{Epoch: t.pool.epoch, Began: time.Now()}

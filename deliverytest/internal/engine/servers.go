@@ -267,11 +267,14 @@ func (r *run) mayHoldLongLease(differences []state.Difference) bool {
 // usesTable reports whether one of the operations is a statement on the given table, which is named
 // as in a snapshot.
 func usesTable(operations []op.Operation, table string) bool {
-	return slices.ContainsFunc(operations, func(o op.Operation) bool {
-		own := o.Table()
-		return strings.EqualFold(strings.TrimPrefix(own, "public."), table) ||
-			own != "" && strings.HasSuffix(table, "."+own)
-	})
+	return slices.ContainsFunc(operations, func(o op.Operation) bool { return isSameTable(o.Table(), table) })
+}
+
+// isSameTable reports whether own, the name of a table in a statement, stands for the table that a
+// snapshot calls source.
+func isSameTable(own, source string) bool {
+	return strings.EqualFold(strings.TrimPrefix(own, "public."), source) ||
+		own != "" && strings.HasSuffix(source, "."+own)
 }
 
 // effects holds the part of a run's final state that is in no database: published messages, HTTP

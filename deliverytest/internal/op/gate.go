@@ -96,21 +96,29 @@ type KeyReuse struct {
 	Fields []string
 }
 
-// Acknowledge asks the engine, through g, whether a consumer's acknowledgement or final rejection
-// of a message may reach the broker. If the result is false, the proxy must close the connection
-// instead.
+// Acknowledge asks the engine, through g, whether a consumer's acknowledgement of a message may
+// reach the broker. If the result is false, the proxy must close the connection instead.
 //
-// text is the line for the trace, such as "rejects the message". own is the message's topic if the
+// text is the line for the trace, such as "commits the offset". own is the message's topic if the
 // service is known to have published the message itself, and "" otherwise.
 func Acknowledge(g Gate, text, own string) bool {
-	name := Name{Verb: Acknowledgement.Verb, Target: own}
-	switch verdict, _ := g.Before(Operation{Kind: Ack, Name: name, Text: text}); verdict {
+	return mayPass(g, Operation{Kind: Ack, Name: Name{Verb: Acknowledgement.Verb, Target: own}, Text: text})
+}
+
+// Reject is like [Acknowledge], for a consumer's final rejection of a message.
+func Reject(g Gate, text string) bool {
+	return mayPass(g, Operation{Kind: Ack, Name: Acknowledgement, Text: text, IsRejection: true})
+}
+
+// mayPass asks the engine, through g, whether o, which is of the kind Ack, may reach the broker.
+func mayPass(g Gate, o Operation) bool {
+	switch verdict, _ := g.Before(o); verdict {
 	case Pass:
 		return true
 	case Cut:
 		return false
 	default:
-		RefuseVerdict(g, verdict, name)
+		RefuseVerdict(g, verdict, o.Name)
 		return false
 	}
 }

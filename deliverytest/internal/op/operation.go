@@ -112,6 +112,10 @@ type Operation struct {
 	// process holds the lock by now.
 	Unlocks bool
 
+	// IsRejection is true for an operation of the kind Ack with which a consumer finally rejects its
+	// message.
+	IsRejection bool
+
 	// Message is the message that a publish sends.
 	Message Message
 

@@ -135,8 +135,8 @@ type DeadLetterCounter interface {
 
 // A Diagnoser is a [Server] that may be able to explain why a client makes no progress.
 type Diagnoser interface {
-	// WhyStuck returns a hint to add to the error message about a timeout, as a sentence without
-	// the final period. It returns "" if the server has no hint.
+	// WhyStuck returns a hint to add to the error message about a timeout or a failed fault-free
+	// run, as a sentence without the final period. It returns "" if the server has no hint.
 	WhyStuck() string
 }
 
