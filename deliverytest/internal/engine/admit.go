@@ -82,6 +82,7 @@ func (r *run) admitWork(p *Process, w *work, o op.Operation) decision {
 		return d
 	case effect.Hang != fault.NoHang:
 		if effect.Then == fault.Terminate {
+			p.Stops(true)
 			p.terminate()
 		}
 		r.trace.Operation(p.name, o.Text, effect.Remark)

@@ -61,10 +61,13 @@ func (prog *program) decide(p *Process, o op.Operation) (idle.Request, decision)
 			return request, d
 		}
 	}
-	if request.IsOfStart {
-		d.add(prog.holdStart(p, o)...)
-	} else {
+	switch {
+	case request.IsBackground:
 		d.add(prog.holdBackground(p, o)...)
+	case p.signalled.IsZero():
+		d.add(prog.holdStart(p, o)...)
+	case !o.IsTxControl() && o.Kind != op.HTTPResponse: // the request is a part of the program's stop
+		prog.trace.Operation(p.name, o.Text, "")
 	}
 	d.add(awaitTurn{}, cutIf(p.hasEnded))
 	return request, d
@@ -102,10 +105,14 @@ func (prog *program) holdBackground(p *Process, o op.Operation) (actions []actio
 }
 
 // workFor returns the record of what process p has done for its latest message, since the engine
-// cannot see for which message a program makes a request. workFor ends the run and returns nil if p
-// has made thousands of requests for that message, or backs off for too long to wait out an outage.
-// The caller holds run.mu.
+// cannot see for which message a program makes a request. It returns nil if p stops without having
+// had a message. workFor ends the run and returns nil if p has made thousands of requests for its
+// message, or backs off for too long to wait out an outage. The caller holds run.mu.
 func (prog *program) workFor(p *Process, o op.Operation) *work {
+	if p.StopsIdle() {
+		prog.trace.Operation(p.name, o.Text, "")
+		return nil
+	}
 	// The limit ends a retry loop that has no pause.
 	const maxOperations = 5000
 	if p.work != nil && len(p.work.Operations) >= maxOperations {

@@ -47,11 +47,7 @@ func (r *run) buildBacklog(messages []int, isMalformed bool) (*work, error) {
 	if err == nil && r.lastFault().Kind.Then == fault.Terminate {
 		// Send SIGTERM instead of just killing the process, to expose a program that deletes its
 		// subscription at the broker during an orderly shutdown.
-		r.locked(func() {
-			r.trace.Begins(p.name, "gets SIGTERM while it is idle", "")
-			p.terminate()
-		})
-		closesWithin(p.ctx.Done(), r.watch.Timeout/4)
+		r.terminateIdle(p)
 	}
 	if err == nil {
 		err = r.stop(p)
@@ -76,6 +72,37 @@ func (r *run) buildBacklog(messages []int, isMalformed bool) (*work, error) {
 		w.Delivery = &w.collected[0]
 	})
 	return w, nil
+}
+
+// terminateIdle sends SIGTERM to process p, which has had no message, and gives it time to exit. The
+// run learns from p which requests the program makes merely because it stops; see
+// [idle.Tracker.Stops]. The caller must not hold run.mu.
+func (r *run) terminateIdle(p *Process) {
+	// A program may subscribe or open its port a moment before it handles signals.
+	p.sleep(idle.Settling)
+	r.locked(func() {
+		r.trace.Begins(p.name, "gets SIGTERM while it is idle", "")
+		p.Stops(false)
+		p.terminate()
+	})
+	closesWithin(p.ctx.Done(), r.watch.Timeout/4)
+}
+
+// learnStop starts a process, stops it with SIGTERM and starts another, to learn which HTTP requests
+// the program makes as it stops. It only starts a process if the test has no stubbed HTTP API. The
+// caller must not hold run.mu.
+func (r *run) learnStop() error {
+	p, err := r.liveProcess(nil)
+	if err != nil || len(p.linksTo(func(l *link) bool { return l.backend.IsWeb })) == 0 {
+		return err
+	}
+	if _, err := r.system.perform(relaying(-1)); err != nil { // wait until the program has started
+		return err
+	}
+	r.terminateIdle(r.current)
+	r.locked(r.current.end)
+	_, err = r.liveProcess(nil)
+	return err
 }
 
 // backlog runs the scenario that starts a program while the given messages wait in its broker. The
@@ -134,6 +161,11 @@ func (r *run) malformedMessage(messages []int) ([]state.Snapshot, error) {
 // relayBacklog runs the scenario that holds back the outbox relay until the given messages have
 // been handled, so that the relay finds the rows of all of them at once.
 func (r *run) relayBacklog(messages []int) ([]state.Snapshot, error) {
+	if r.lastFault().Kind.Then == fault.Terminate {
+		if err := r.learnStop(); err != nil {
+			return nil, err
+		}
+	}
 	r.locked(func() {
 		r.watch.HoldsRelay = true
 		r.trace.IsBrief = true

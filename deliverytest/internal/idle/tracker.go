@@ -1,6 +1,7 @@
 package idle
 
 import (
+	"slices"
 	"time"
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
@@ -56,6 +57,8 @@ type Tracker struct {
 	// watch is the state that all processes of the run share, including what is known about the
 	// program's background queries.
 	watch *Watch
+	// stop says whether the process has been told to stop, and whether it had a message then.
+	stop stop
 	// busy counts the statements and calls that the process has sent as work on a message, and
 	// whose responses have not arrived yet.
 	busy int
@@ -72,6 +75,19 @@ type Tracker struct {
 	// postpone the next expiry.
 	lastExpiry time.Time
 }
+
+// A stop says whether a process has got SIGTERM, and what it was doing at that moment.
+type stop int
+
+const (
+	// notStopping means that the process has not got SIGTERM.
+	notStopping stop = iota
+	// stopsIdle means that the process has got SIGTERM before any message, so that nothing that it
+	// does from then on is work on a message.
+	stopsIdle
+	// stopsAtWork means that the process has got SIGTERM with a message in hand.
+	stopsAtWork
+)
 
 // A transaction describes a database transaction that a program has begun and not yet ended.
 type transaction struct {
@@ -132,6 +148,19 @@ func (t *Tracker) Advances(now time.Time) {
 	t.watch.Progress = now
 }
 
+// Stops records that the process gets SIGTERM. hasMessage is false if the process has never had a
+// message. Its further statements and HTTP requests then show what the program does merely because
+// it stops, such as leaving a registry.
+func (t *Tracker) Stops(hasMessage bool) {
+	t.stop = stopsIdle
+	if hasMessage {
+		t.stop = stopsAtWork
+	}
+}
+
+// StopsIdle reports whether the process has got SIGTERM before it had any message.
+func (t *Tracker) StopsIdle() bool { return t.stop == stopsIdle }
+
 // Acknowledges records that the process sends an acknowledgement to a broker. A fault-free run uses
 // this to measure how long the program takes to acknowledge; see [Profile.AckDelay].
 func (t *Tracker) Acknowledges(now time.Time) {
@@ -152,8 +181,8 @@ type Request struct {
 	// without a message.
 	IsBackground bool
 	// IsOfStart is true if the request is neither work on a message nor a background query. Most
-	// such requests are statements that the program makes while it starts up, but a BEGIN is one
-	// too.
+	// such requests are statements that the program makes while it starts up or stops, but a BEGIN
+	// is one too.
 	IsOfStart bool
 	// event is the value of [Tracker.Events], the process's activity counter, when the request was
 	// sent. It shows whether the process has done anything else before the response arrived.
@@ -169,8 +198,8 @@ func (req Request) PollName() op.Name {
 }
 
 // Sends records that the process sends o, and classifies o as work on a message, as a background
-// query, or as part of the start. The engine calls Sends for each publish, and for each statement
-// and HTTP request of a program.
+// query, or as part of the start or the stop. The engine calls Sends for each publish, and for each
+// statement and HTTP request of a program.
 func (t *Tracker) Sends(o op.Operation, now time.Time) Request {
 	req := Request{Operation: o, event: t.Events}
 	// Do not mark the statement as made outside the process's open transaction: that transaction
@@ -191,6 +220,11 @@ func (t *Tracker) Sends(o op.Operation, now time.Time) Request {
 		req.IsWork = last != ""
 	case t.Work == nil, role == background, role == atStart:
 		req.IsBackground = role == background
+	case t.stop == stopsIdle:
+		t.watch.atStop = append(t.watch.atStop, o.Shape)
+	case t.stop == stopsAtWork && role != inWork && slices.Contains(t.watch.atStop, o.Shape):
+		// The program also makes this request if it stops without a message, and has never made it
+		// for a message. Any other request after SIGTERM is work on the message in hand.
 	case role == unseen && t.watch.Learner != nil && t.Phase == Idle && o.IsStatement():
 		// While the program's profile is being learned, a statement that is first seen between two
 		// messages counts as work on neither message. If the statement changes rows, the Learner

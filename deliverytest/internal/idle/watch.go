@@ -93,6 +93,9 @@ type Watch struct {
 	// rows pile up.
 	HoldsRelay bool
 
+	// atStop holds the text without values of each statement and HTTP request that a process has
+	// made after it got SIGTERM without a message.
+	atStop []string
 	// shifted identifies the latest delivery of a message during which [Tracker.Hurry] has asked to
 	// shift the stored timestamps into the past, so that leases end. It keeps Hurry from asking
 	// twice for the same delivery.
