@@ -68,6 +68,7 @@ func (p *Process) awaitIdle(quiet func() time.Duration) error {
 			if what, err := l.consumer.Unacknowledged(); err != nil {
 				return "", fmt.Errorf("asking %s about its messages: %w", l.backend.Name, err)
 			} else if what != "" {
+				r.locked(func() { p.owed = what })
 				return what, p.shortenWait(l)
 			}
 		}

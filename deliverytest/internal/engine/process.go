@@ -58,6 +58,9 @@ type Process struct {
 	// missing says what the run is waiting for the process to do, such as "finish an operation". It
 	// goes into the message of a timeout.
 	missing string
+	// owed is the latest text with which a broker has said what the process must still do for its
+	// messages, such as "acknowledge its message".
+	owed string
 	// hasOperated is true once the process has made a request, such as a statement, for a message,
 	// other than an acknowledgement.
 	hasOperated bool

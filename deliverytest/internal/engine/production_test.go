@@ -112,6 +112,15 @@ func TestProductionFaults(t *testing.T) {
 		{name: "a batch fails as a whole", service: inBatches(creditAll(true)), messages: 2, only: "backlog/(backlog|failure)"},
 		{name: "a batch keeps only its last error", service: inBatches(creditAll(false)), messages: 2, only: "backlog/failure", fails: []string{"failure: " + lost}},
 		{name: "a batch has a statement of its own", service: inBatches(uncheckedBulk), messages: 2, only: "backlog/failure", fails: []string{"failure: missing payments"}},
+		{
+			name: "a failed message is skipped, and the next is acknowledged", messages: 2, only: "backlog/failure",
+			service: consumer(func(a *app, m received) {
+				if credit(a, m.event) == nil {
+					m.ack()
+				}
+			}),
+			fails: []string{"failure: no acknowledgement"}, omits: "cannot tell",
+		},
 		{name: "workers have their own variables", service: consumer(func(a *app, m received) { a.spawn(func() { correct(a, m) }) }), messages: 2, only: "backlog/backlog"},
 		{
 			name: "a relay deletes the rows behind a failure", service: service{handle: storeEvent, relay: clearsAfterAny}, method: plan.Requests, messages: 2, only: "backlog",

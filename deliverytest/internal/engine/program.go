@@ -457,6 +457,8 @@ func (prog *program) checkTime(c *call, multiple time.Duration) error {
 		last = ". The last that has happened is: " + prog.trace.LastLine()
 	}
 	lacksAck := last != "" && w.Delivery != nil && w.Counts[op.Acknowledgement] == 0
+	// In a backlog, the program may have acknowledged one message and skipped another.
+	lacksAck = lacksAck || last != "" && len(w.collected) > 1 && what == p.owed && !prog.faults.HasStalled()
 	// A program that still waits for one of the test's servers is not to blame for its silence.
 	lacksAck = lacksAck && !p.IsBusy()
 	hasClue := isFirst && w != nil && prog.hasClue(w.Message)
