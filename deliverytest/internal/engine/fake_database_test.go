@@ -108,7 +108,11 @@ type databaseProxy struct {
 	gate op.Gate
 	// transactions counts the open transactions of the process.
 	transactions atomic.Int32
+	// listens counts the channels on which the process listens.
+	listens atomic.Int32
 }
+
+func (x *databaseProxy) Listens() int { return int(x.listens.Load()) }
 
 func (*databaseProxy) Serve(_ context.Context, conn net.Conn) { conn.(*pipe).serve() }
 

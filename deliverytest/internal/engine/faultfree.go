@@ -64,6 +64,9 @@ func (t *Test) newTemplate() (*template, error) {
 	// The run keeps its proxies open, so that they notice if a later run uses a connection that the
 	// Setup function has opened.
 	t.kept = append(t.kept, r)
+	if t.profile != nil { // finding this out again would take a whole timeout
+		r.watch.Listens = t.profile.Listens
+	}
 	if err := r.setUp(); err != nil {
 		return nil, err
 	}

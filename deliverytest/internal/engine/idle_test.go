@@ -3,6 +3,7 @@
 package engine
 
 import (
+	"sync"
 	"testing"
 	"time"
 
@@ -38,6 +39,35 @@ func TestIdleness(t *testing.T) {
 		return err
 	}
 	countEach := func(a *app, _ event) error { return addCents(a.db, event{Cents: 1}) }
+	// listener returns a relay that begins to listen after a while, and runs a round for each
+	// notification that comes from then on. With a period, it also polls.
+	listener := func(period time.Duration, round func(*app) error) service {
+		var notify sync.Map
+		return service{
+			broker: new(brokerConfig),
+			handle: func(a *app, e event) error {
+				err := storeEvent(a, e)
+				if _, listens := notify.Load(a); listens {
+					a.spawn(func() { round(a) })
+				}
+				return err
+			},
+			main: func(a *app) {
+				a.sleep(time.Second)
+				notify.Store(a, true)
+				proxy, _ := a.Attach(databaseBackend)
+				if proxy == nil {
+					return
+				}
+				proxy.(*databaseProxy).listens.Add(1)
+				round(a)
+				if period > 0 {
+					a.every(period, round)
+				}
+				<-a.child.running.Done()
+			},
+		}
+	}
 	neverDone := func(*app, event) error { return errCut }
 	runCases(t, []testCase{
 		{name: "a relay passes each scenario", service: server(storeEvent, time.Second, relayWith(skipLocked)), method: plan.Requests, messages: 2},
@@ -52,6 +82,15 @@ func TestIdleness(t *testing.T) {
 				<-a.alive.Done()
 			}},
 			fails: []string{"crash: missing publish:credited"},
+		},
+		{name: "a relay only listens", service: listener(0, relayWith(skipLocked)), method: plan.Requests, only: "crash at publish"},
+		{
+			name: "a wrong relay only listens", service: listener(0, relayDeletingFirst), method: plan.Requests, only: "crash at publish",
+			fails: []string{"crash: missing publish:credited"},
+		},
+		{
+			name: "a relay listens and polls rarely", service: listener(15*time.Second, relayWith(skipLocked)), method: plan.Requests, only: "failure at publish",
+			says: "each run waits for the poll SELECT outbox",
 		},
 		{
 			name: "work from memory", service: consumer(afterthought), only: "duplicate$",

@@ -440,7 +440,8 @@ func (prog *program) checkTime(c *call, multiple time.Duration) error {
 	if prog.faults.Last().Kind.IsNoticedLate {
 		limit += prog.watch.Timeout
 	}
-	if time.Since(c.began) <= limit || time.Since(prog.watch.Progress) <= limit || prog.isPreparing {
+	if time.Since(c.began) <= limit || time.Since(prog.watch.Progress) <= limit || prog.isPreparing ||
+		prog.adoptListens(p) {
 		prog.mu.Unlock()
 		return nil
 	}

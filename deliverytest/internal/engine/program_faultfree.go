@@ -241,7 +241,8 @@ func (r *run) awaitRelay(ff faultFreeRun) error {
 	}
 	hasPublished := final.HasMessages()
 	r.locked(func() {
-		hasPoll = r.watch.HasPoll()
+		// A relay that only listens for notifications needs no poll.
+		hasPoll = r.watch.HasPoll() || r.watch.Listens > 0
 		hasPublished = hasPublished || r.hasPublishedIgnored && !r.MustPublish
 	})
 	consumes := ff.Works[0].Delivery != nil || ff.Works[len(ff.Works)-1].Delivery != nil

@@ -88,8 +88,42 @@ func (p *Process) Run(c Command) error {
 		p.sleepWhile(func() bool { return p.connections() == connections && time.Now().Before(deadline) })
 		p.sleep(idle.ShortPeriod)
 	}
-	return p.waitFor(func() (string, error) { return p.missingForStart(c.Port), nil })
+	err = p.waitFor(func() (string, error) { return p.missingForStart(c.Port), nil })
+	onlyListens := false
+	r.locked(func() { onlyListens = r.watch.Listens > 0 })
+	if onlyListens {
+		// Such a program mostly looks for old work once it listens. That is a part of its start.
+		p.sleep(idle.Settling)
+	}
+	return err
 }
+
+// listens returns the number of LISTEN statements that are in effect for process p. The caller holds
+// run.mu.
+func (p *Process) listens() (n int) {
+	for _, l := range p.links {
+		if listener, ok := l.Client.(op.Listener); ok {
+			n += listener.Listens()
+		}
+	}
+	return n
+}
+
+// adoptListens is called when process p has used up its time without a sign that it has started. If
+// p listens for notifications, adoptListens makes that the sign for all later processes, and returns
+// true. It is not taken for one any sooner, since the program may also have a slow poll, which the
+// test must learn. The caller holds run.mu.
+func (prog *program) adoptListens(p *Process) bool {
+	if prog.watch.Learner == nil || prog.watch.Listens > 0 || p.missing != anySignOfStart || p.listens() == 0 {
+		return false
+	}
+	prog.watch.Listens = p.listens()
+	prog.watch.Progress = time.Now()
+	return true
+}
+
+// anySignOfStart says what a program without a Port must do to count as started.
+const anySignOfStart = "open a Port, subscribe to a broker, listen for notifications or poll the database twice"
 
 // connections returns the number of connections that process p has made to all its proxies so far.
 // The caller holds run.mu.
@@ -267,6 +301,7 @@ func (p *Process) missingForStart(port int) string {
 	r.mu.Lock()
 	learner := r.watch.Learner
 	isHeld := p.isHeld
+	wantedListens, listens := r.watch.Listens, p.listens()
 	r.mu.Unlock()
 	switch {
 	case isHeld, p.IsStandby && r.isBlocked(p):
@@ -274,6 +309,11 @@ func (p *Process) missingForStart(port int) string {
 		return ""
 	case port != 0:
 		return p.closedPort(port)
+	case listens < wantedListens:
+		// A notification that comes before the program listens would be lost.
+		return "listen for notifications"
+	case wantedListens > 0:
+		return ""
 	case learner == nil:
 		// The program counts as ready at once: its tables exist, and an earlier run has learned
 		// which statements it makes as it starts.
@@ -286,7 +326,7 @@ func (p *Process) missingForStart(port int) string {
 	if learner.AdoptPolls() {
 		return ""
 	}
-	return "open a Port, subscribe to a broker or poll the database twice"
+	return anySignOfStart
 }
 
 // isUnused reports whether the program has made no connection to the proxy of l. The test's own

@@ -151,6 +151,9 @@ type Profile struct {
 	// AckDelay is the longest observed time from the program's last operation to its
 	// acknowledgement. It is long for a consumer that commits its offsets periodically.
 	AckDelay time.Duration
+	// Listens is the number of LISTEN statements after which a program has started, if it shows no
+	// other sign of that, such as a port or a poll. It is 0 for any other program.
+	Listens int
 }
 
 // Clone returns a copy of p that later learning does not change.
@@ -161,9 +164,9 @@ func (p *Profile) Clone() *Profile {
 }
 
 // Lasting returns the part of p from which a new fault-free run starts learning: the background
-// queries, and the time for which the program may delay work in memory.
+// queries, the sign of its start, and the time for which the program may delay work in memory.
 func (p *Profile) Lasting() *Profile {
-	lasting := &Profile{shapes: map[string]usage{}, lag: p.lag}
+	lasting := &Profile{shapes: map[string]usage{}, lag: p.lag, Listens: p.Listens}
 	for shape, u := range p.shapes {
 		if u.role == background {
 			u.last = time.Time{}

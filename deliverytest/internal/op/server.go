@@ -204,6 +204,13 @@ type Rebalancer interface {
 	Rebalance()
 }
 
+// A Listener is the [Client] of a database that can notify its clients, as PostgreSQL does.
+type Listener interface {
+	// Listens returns how many requests for notifications, such as LISTEN, have taken effect on the
+	// open connections of the process.
+	Listens() int
+}
+
 // A Locker is the [Client] of a store such as Redis, whose locks expire and can be deleted by any
 // client.
 type Locker interface {

@@ -53,6 +53,19 @@ func (x *proxy) Serve(_ context.Context, client net.Conn) {
 	s.serve()
 }
 
+var _ op.Listener = (*proxy)(nil)
+
+// Listens implements [op.Listener]. A LISTEN takes effect when its transaction commits, so a session
+// with an open transaction does not count.
+func (x *proxy) Listens() (n int) {
+	for _, s := range x.sessions.All() {
+		if s.proxy == x && !s.isInTx.Load() {
+			n += int(s.listens.Load())
+		}
+	}
+	return n
+}
+
 var _ op.Diagnoser = (*database)(nil)
 
 // WhyStuck returns a hint for the user if a client has connected but has sent nothing, as a MySQL

@@ -52,6 +52,8 @@ type session struct {
 	// holdsState is true once the client has sent LISTEN or taken a session-level advisory lock. A
 	// simulated outage ends such a session even if it is idle.
 	holdsState atomic.Bool
+	// listens counts the LISTEN statements that the server has carried out.
+	listens atomic.Int32
 	// hasSpoken is true once the client has sent its first bytes or closed the connection.
 	hasSpoken atomic.Bool
 	// isInTx is true if the server's last response has left a transaction open.
@@ -406,6 +408,9 @@ func (s *session) carryResponses(from *bufio.Reader) string {
 			tag := strings.TrimSuffix(string(m[5:]), "\x00")
 			rows, _ := strconv.Atoi(tag[strings.LastIndexByte(tag, ' ')+1:])
 			response.Rows += rows
+			if tag == "LISTEN" {
+				s.listens.Add(1)
+			}
 		case 'E': // ErrorResponse
 			response.HasFailed = true
 			_, text, _ := strings.Cut(string(m), "\x00M")
