@@ -212,7 +212,7 @@ func (h *sandboxOwner) Refused(a sandbox.Address, d sandbox.Decision) {
 	case d == sandbox.Silence:
 		r.traffic.notes.Store(fmt.Sprintf("%s is taken for telemetry, and is refused", a), true)
 	case !a.IsLocal():
-		r.giveUpLocked(judge.Misuse, sandbox.Refusal(a))
+		r.giveUpLocked(judge.Misuse, sandbox.Refusal(a, r.lacksDatabase()))
 	case h.work == nil || h.Phase == idle.Starting:
 		if !slices.Contains(r.refused, a) {
 			r.refused = append(r.refused, a)
@@ -223,13 +223,21 @@ func (h *sandboxOwner) Refused(a sandbox.Address, d sandbox.Decision) {
 	}
 }
 
+// lacksDatabase reports whether the test has set up a database to which no process of its program
+// has connected. The caller holds run.mu.
+func (r *run) lacksDatabase() bool {
+	isUsed := func(l *link) bool { return l.backend == r.Database && !isUnused(l) }
+	hasConnected := func(p *Process) bool { return len(p.commands) > 0 && slices.ContainsFunc(p.links, isUsed) }
+	return r.Setup != nil && !slices.ContainsFunc(r.processes, hasConnected)
+}
+
 // refusedPortText returns the error message for the first local port that the program has dialed in
 // vain, and on which the program itself has never listened. It returns "" if there is no such port.
 // The caller holds run.mu.
 func (r *run) refusedPortText() string {
 	for _, a := range r.refused {
 		if _, isOwn := r.traffic.ownPorts.Load(a.Port); !isOwn {
-			return sandbox.Refusal(a)
+			return sandbox.Refusal(a, r.lacksDatabase())
 		}
 	}
 	return ""

@@ -46,11 +46,18 @@ func (a Address) IsPath() bool {
 	return strings.HasPrefix(a.Host, "/") || strings.HasPrefix(a.Host, "@")
 }
 
-// Parse parses an address of the form HOST or HOST:PORT, a URL that contains such an address, or
-// the path of a Unix socket. The Network of the result is empty.
+// mysqlAddress matches the address in a DSN of MySQL, such as "user@tcp(localhost:3306)/shop". Its
+// group is the host and the port.
+var mysqlAddress = regexp.MustCompile(`(?:^|@)tcp\(([^()]+)\)/`)
+
+// Parse parses an address of the form HOST or HOST:PORT, a URL or a DSN of MySQL that contains such
+// an address, or the path of a Unix socket. The Network of the result is empty.
 func Parse(text string) (a Address, err error) {
 	if path := (Address{Host: text}); path.IsPath() {
 		return path, nil
+	}
+	if m := mysqlAddress.FindStringSubmatch(text); m != nil {
+		text = m[1]
 	}
 	if !strings.Contains(text, "://") {
 		text = "//" + text
@@ -208,7 +215,8 @@ var usualServers = map[int]string{
 
 // Refusal returns the message with which a test fails when its program tries to connect to a, an
 // address that the test does not provide. The message includes the code that would provide it.
-func Refusal(a Address) string {
+// lacksDatabase is true if the test has a database to which the program has not connected.
+func Refusal(a Address, lacksDatabase bool) string {
 	by := map[string]string{"tcp": "TCP", "udp": "UDP", "unix": "a Unix socket", "ip": "a raw socket"}[a.Network]
 	const format = "the program tries to connect to %s by %s, which the test does not provide. Nothing was sent."
 	lines := []string{fmt.Sprintf(format, a, by)}
@@ -228,6 +236,10 @@ func Refusal(a Address) string {
 	case a.Port == 80, a.Port == 443:
 		serve(a.Host)
 	default:
+		if lacksDatabase {
+			lines = append(lines, fmt.Sprintf("If that is the program's database, add this to the Program: "+
+				"Routes: map[string]string{%q: p.URL()}", a))
+		}
 		serve(a.String())
 	}
 	return strings.Join(append(lines,

@@ -56,8 +56,24 @@ func TestRefusal(t *testing.T) {
 		{"udp", "ntp.test", 123}:   `Routes: map[string]string{"ntp.test:123": ADDRESS}`,
 		{"unix", "/run/a.sock", 0}: `Routes: map[string]string{"/run/a.sock": "/run/a.sock"}`,
 	} {
-		if got := Refusal(a); !strings.Contains(got, want) {
+		if got := Refusal(a, false); !strings.Contains(got, want) {
 			t.Errorf("%v: %s\nlacks %s", a, got, want)
+		}
+	}
+}
+
+func TestDatabaseOnAnotherPort(t *testing.T) {
+	const route = `Routes: map[string]string{"localhost:5434": p.URL()}`
+	a := Address{"tcp", "localhost", 5434}
+	if got := Refusal(a, true); !strings.HasSuffix(strings.Split(got, "\n")[1], route) {
+		t.Errorf("the first advice is not the route:\n%s", got)
+	}
+	if got := Refusal(a, false) + Refusal(Address{"tcp", "pay.test", 443}, true); strings.Contains(got, "p.URL()") {
+		t.Errorf("the route is advised for another server:\n%s", got)
+	}
+	for _, url := range []string{"postgres://u:p@127.0.0.1:4000/d?sslmode=disable", "u:p@tcp(127.0.0.1:4000)/d?parseTime=true"} {
+		if got, err := Parse(url); err != nil || got.String() != "localhost:4000" {
+			t.Errorf("%s leads to %v, %v", url, got, err)
 		}
 	}
 }
