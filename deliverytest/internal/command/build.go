@@ -5,6 +5,7 @@ package command
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -29,6 +30,8 @@ type Source struct {
 	// MayBeOpen allows a program whose connections cannot be limited to the test's servers: a
 	// prebuilt binary, or a program with C code.
 	MayBeOpen bool
+	// workspace is the value of GOWORK for the go command. [Builder.Build] chooses it.
+	workspace string
 }
 
 // A Binary is an executable file of the program under test.
@@ -108,7 +111,7 @@ func (b *Builder) Build(s Source) (Binary, error) {
 	case !info.IsDir():
 		return Binary{Path: s.Path}, nil
 	}
-	packages, err := list(s)
+	s, packages, err := listInWorkspace(s)
 	if err != nil {
 		return Binary{}, err
 	}
@@ -133,6 +136,21 @@ func (b *Builder) Build(s Source) (Binary, error) {
 	touchSources(packages)
 	b.built[key] = binary
 	return binary, nil
+}
+
+// listInWorkspace calls [list] with each workspace of [workspacesFor] until it succeeds, and also
+// returns s with that workspace. If none works, the error is that of the first.
+func listInWorkspace(s Source) (Source, []listedPackage, error) {
+	var first error
+	for _, workspace := range workspacesFor(s.Path, testModule) {
+		s.workspace = workspace
+		packages, err := list(s)
+		if err == nil {
+			return s, packages, nil
+		}
+		first = cmp.Or(first, err)
+	}
+	return s, nil, first
 }
 
 // list runs "go list" and returns the main package of s with all of its dependencies. The main
@@ -203,6 +221,7 @@ func compile(s Source, packages []listedPackage, binary string) (err error) {
 func goCommand(tool string, s Source, verb string, flags ...string) *exec.Cmd {
 	cmd := exec.Command(tool, slices.Concat([]string{verb, "-buildvcs=false"}, s.Flags, flags, []string{"."})...)
 	cmd.Dir = s.Path
+	cmd.Env = append(cmd.Environ(), "GOWORK="+s.workspace)
 	return cmd
 }
 
