@@ -24,7 +24,8 @@ func rented(count byte) func(int, time.Time) []byte {
 	return func(run int, now time.Time) []byte {
 		entries := []string{"\x22\x05\x0a\x01a\x10\x01", "\x22\x05\x0a\x01b\x10\x02"}
 		raw := binary.AppendUvarint([]byte{0x0a, 2, 'b', '7', 0x10, count, 0x18}, uint64(now.UnixMilli()))
-		return append(raw, entries[run%2]+entries[1-run%2]...)
+		first := (run + now.Minute()) % 2
+		return append(raw, entries[first]+entries[1-first]...)
 	}
 }
 
