@@ -222,7 +222,7 @@ func (t *Tracker) Sends(o op.Operation, now time.Time) Request {
 		req.IsBackground = role == background
 	case t.stop == stopsIdle:
 		t.watch.atStop = append(t.watch.atStop, o.Shape)
-	case t.stop == stopsAtWork && role != inWork && slices.Contains(t.watch.atStop, o.Shape):
+	case t.stop != notStopping && role != inWork && slices.Contains(t.watch.atStop, o.Shape):
 		// The program also makes this request if it stops without a message, and has never made it
 		// for a message. Any other request after SIGTERM is work on the message in hand.
 	case role == unseen && t.watch.Learner != nil && t.Phase == Idle && o.IsStatement():
