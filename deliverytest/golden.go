@@ -57,22 +57,22 @@ func claimGoldenFile(t *testing.T, method plan.Method) (string, error) {
 // compareWithGoldenFile returns an error if the named golden file is missing, cannot be read, or
 // differs from the final state of the fault-free run. If DELIVERYTEST_RECORD is set, it writes the
 // file instead. note is a line for the test's log, or "".
-func compareWithGoldenFile(t *testing.T, test *engine.Test, name string) (note string, err error) {
+func compareWithGoldenFile(out console, test *engine.Test, name string) (note string, err error) {
 	final := test.FinalState()
 	recorder := test.Recorder()
 	golden, err := readGoldenFile(name)
 	if isRecording() {
 		if doubts := test.Doubts(); doubts != nil {
-			announce(t, test.Hide("the fault-free run may have lost a message, so check "+name+":\n"+
-				strings.Join(doubts, "\nand ")))
+			out.announce("the fault-free run may have lost a message, so check " + name + ":\n" +
+				strings.Join(doubts, "\nand "))
 		}
 		if masked := recorder.Masked(final); len(masked) > 0 {
-			announce(t, test.Hide("these differ between runs and cannot be decoded, so "+name+
-				" has a placeholder, and a change inside them passes: "+strings.Join(masked, ", ")))
+			out.announce("these differ between runs and cannot be decoded, so " + name +
+				" has a placeholder, and a change inside them passes: " + strings.Join(masked, ", "))
 		}
-		return record(test, name, golden)
+		return record(out, test, name, golden)
 	}
-	command := fmt.Sprintf("%s=1 go test -run '%s'", recordVariable, runPattern(t))
+	command := fmt.Sprintf("%s=1 go test -run '%s'", recordVariable, runPattern(out.t))
 	if errors.Is(err, fs.ErrNotExist) {
 		return "", fmt.Errorf("the final state of the fault-free run is not recorded yet. "+
 			"Check that it has each effect that you expect:\n%sThen write %s with: %s",
@@ -83,16 +83,18 @@ func compareWithGoldenFile(t *testing.T, test *engine.Test, name string) (note s
 	// A difference may come from a value that the test's Setup function generates, such as a random
 	// ID in an initial row. Run Setup again to find such values, so that the next comparison
 	// replaces them by placeholders.
-	if len(recorder.Diff(golden, final)) > 0 {
+	differences := recorder.Diff(golden, final)
+	if len(differences) > 0 {
 		if err := test.LearnSetup(); err != nil {
 			return "", err
 		}
+		differences = recorder.Diff(golden, final)
 	}
-	if differences := recorder.Diff(golden, final); len(differences) > 0 {
+	if len(differences) > 0 {
 		return "", fmt.Errorf("without any fault, the final state differs from %s: %s\n"+
 			"If this is intended, record it again: %s", name, describeChanges(differences), command)
 	}
-	isUnknown := golden.Unknown()
+	isUnknown := recorder.Unknown(golden)
 	sources := final.Without(test.Ignores).Sources()
 	added := slices.DeleteFunc(sources, func(s string) bool { return !isUnknown(s, "") })
 	if len(added) > 0 {
@@ -105,18 +107,19 @@ func compareWithGoldenFile(t *testing.T, test *engine.Test, name string) (note s
 // for the test's log. earlier is the present content of the file, or nil if the file is missing or
 // cannot be read.
 //
-// If earlier already has the same values and fields, record leaves the file alone. If the final
-// state differs from earlier, record prints the differences, or returns an error without writing if
-// the environment variable CI is set.
-func record(test *engine.Test, name string, earlier *state.GoldenFile) (note string, err error) {
+// If earlier already has the same values and fields, and no secret, record leaves the file alone. If
+// the final state differs from earlier, record prints the differences, or returns an error without
+// writing if the environment variable CI is set.
+func record(out console, test *engine.Test, name string, earlier *state.GoldenFile) (note string, err error) {
 	path := filepath.Join(packageDir, name)
 	if err := errors.Join(test.LearnSetup(), os.MkdirAll(filepath.Dir(path), 0o777)); err != nil {
 		return "", err
 	}
-	file := test.Recorder().Record(test.FinalState())
+	recorder := test.Recorder()
+	file := recorder.Record(test.FinalState())
 	var differences []state.Difference
 	if earlier != nil {
-		differences = test.Recorder().Diff(earlier, test.FinalState())
+		differences = recorder.Diff(earlier, test.FinalState())
 	}
 	isCI := !slices.Contains([]string{"", "0", "false"}, strings.ToLower(os.Getenv("CI")))
 	switch {
@@ -125,8 +128,8 @@ func record(test *engine.Test, name string, earlier *state.GoldenFile) (note str
 			name, describeChanges(differences))
 	case len(differences) > 0:
 		// Print to standard output, because go test shows the log of a passing test only with -v.
-		fmt.Printf("recording changes %s: %s\n", name, describeChanges(differences))
-	case earlier != nil && earlier.HasSameFields(file):
+		out.print("recording changes " + name + ": " + describeChanges(differences))
+	case earlier != nil && earlier.HasSameFields(file) && recorder.IsFit(earlier):
 		return "recorded " + name + ", without a change", nil
 	}
 	return "recorded " + name, os.WriteFile(path, file.Encode(), 0o666)

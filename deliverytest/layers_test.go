@@ -4,9 +4,11 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"go/types"
 	"io/fs"
 	"path"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -63,7 +65,7 @@ func TestLayers(t *testing.T) {
 		}
 		dir := path.Dir(filepath.ToSlash(name))
 		ast.Inspect(file, func(n ast.Node) bool {
-			if !isAllowed(dir, n) {
+			if !isAllowed(dir, n) || printsAroundFilter(filepath.ToSlash(name), n) {
 				t.Errorf("%s: %s may not use this; see docs/contributing/architecture.md", files.Position(n.Pos()), dir)
 			}
 			return true
@@ -73,6 +75,28 @@ func TestLayers(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+}
+
+// mayPrint lists the files and folders that may print: the filter of the library's output, a helper
+// of its own tests, and programs that its tests run.
+var mayPrint = []string{"console.go", "internal/fuzztest/", "internal/command/testdata/"}
+
+var (
+	// printing matches a function or variable by which any package can print.
+	printing = regexp.MustCompile(`^(?:(?:fmt|log)\.(?:Print|Fatal)\w*|os\.Std(?:out|err))$`)
+	// reporting matches a method of testing.T that prints or names a subtest, with its receiver.
+	reporting = regexp.MustCompile(`(?:^|\.)t\.(?:(?:Log|Error|Fatal|Skip)f?|Run|Output)$`)
+)
+
+// printsAroundFilter reports whether n, a node of the named file, can print a text from which the
+// secrets have not been removed.
+func printsAroundFilter(file string, n ast.Node) bool {
+	selector, ok := n.(*ast.SelectorExpr)
+	if !ok || slices.ContainsFunc(mayPrint, func(prefix string) bool { return strings.HasPrefix(file, prefix) }) {
+		return false
+	}
+	text := types.ExprString(selector)
+	return printing.MatchString(text) || path.Dir(file) == "." && reporting.MatchString(text)
 }
 
 // isRowOfFaultTable reports whether e names a row of the table of faults, such as fault.Crash.

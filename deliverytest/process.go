@@ -13,6 +13,7 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/sandbox"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/source"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/web"
 )
 
@@ -33,6 +34,8 @@ type Process struct {
 	// to the *op.Backend that creates the API's stub server for each run. All processes of a test
 	// share the map.
 	hosts *sync.Map
+	// secrets holds the texts that the test must neither print nor record.
+	secrets *state.Secrets
 }
 
 // handle is an unexported name for op.Handle. Process embeds it, so that modules such as kafkatest
@@ -99,7 +102,7 @@ func (p *Process) Step(name string, call func() error) error {
 //
 // Each request is an operation, which the test can fail with the status 503 or 429. If the request
 // writes, as a POST does, its response is a second operation, which the test can drop. The path,
-// query and body of a write become part of the final state if handler responds with a success. A
+// query, body and stable headers of a write join the final state if handler reports a success. A
 // request that repeats an idempotency key gets the response to the first request with that key, and
 // has no effect. If its path or its fields differ from that request's, it gets the status 422. Of
 // several PUT or DELETE requests to one URL, only the last request counts.
@@ -219,7 +222,10 @@ type Program struct {
 // The [Handler] that Start returns gives the program its work: it is the Sender of a broker, or it
 // makes an HTTP request. The test then waits until each message is acknowledged and each relay has
 // found nothing to do. If the relay is a separate command, call Run once more to start it.
-func (p *Process) Run(program Program) error { return p.process.Run(engine.Command(program)) }
+func (p *Process) Run(program Program) error {
+	addSecretsOfProgram(p.secrets, program)
+	return p.process.Run(engine.Command(program))
+}
 
 // FreePort reserves a free TCP port for the program of p to listen on. Each call returns a
 // different port. Pass the port to the program, for example in [Program.Env]. If the program serves

@@ -8,6 +8,8 @@ import (
 	"io"
 	"net/http"
 	"strings"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
 // A Request is an HTTP request that an end-to-end test sends to the program; see [Process.Sender].
@@ -63,7 +65,7 @@ func (p *Process) Sender(port int) Handler[Request] {
 		// working on the request until then.
 		body, _ := io.ReadAll(response.Body)
 		if response.StatusCode/100 != 2 {
-			return fmt.Errorf("%s %.200s", response.Status, strings.Join(strings.Fields(string(body)), " "))
+			return fmt.Errorf("%s %s", response.Status, state.Short(strings.Join(strings.Fields(string(body)), " ")))
 		}
 		return nil
 	}

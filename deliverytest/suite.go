@@ -28,52 +28,45 @@ import (
 // of the fault-free run with the golden file in the subtest "recorded".
 func (s Service[M]) test(t *testing.T, method plan.Method, messages []M) {
 	t.Helper()
+	out := console{t, new(state.Secrets)}
+	addSecretsOfTest(out.secrets)
 	if testing.Short() {
-		t.Skip("deliverytest needs a database, and is skipped with -short")
+		out.skip("deliverytest needs a database, and is skipped with -short")
 	}
 	file, err := claimGoldenFile(t, method)
-	if err := errors.Join(err, s.validate(method, len(messages))); err != nil {
-		t.Fatal(err)
-	}
+	out.require(errors.Join(err, s.validate(method, len(messages))))
 	if s.Database == nil {
 		s.Database = postgres.New
 	}
 	database := s.Database()
 	sources := source.NewIndex(packageDir)
-	spec := s.spec(method, messages, database, sources)
+	spec := s.spec(method, messages, database, sources, out.secrets)
 	spec.IsPartial = selectsSubtests(t)
 	spec.MustPublish = hasGoldenMessages(file, spec.Ignores)
-	spec.OnPlan = func(scenarios int) { t.Logf("the test has %d scenarios", scenarios) }
+	spec.OnPlan = func(scenarios int) { out.log(fmt.Sprintf("the test has %d scenarios", scenarios)) }
 	test := engine.New(spec)
 	defer func() {
 		t.Helper()
-		if err := errors.Join(test.Close(), database.Close()); err != nil {
-			t.Error(err)
-		}
+		out.check(errors.Join(test.Close(), database.Close()))
 	}()
 	scenarios, notes, err := test.Explore()
-	logNotes(t, append(notes, test.Notes()...)...)
-	if err != nil {
-		t.Fatal(test.Hide(err.Error()))
-	}
-	if !judgeAll(t, test, test.NewJudge(sources.Locate), scenarios) {
+	addSecretsOfTest(out.secrets) // Setup or Start may have loaded further variables
+	out.log(append(notes, test.Notes()...)...)
+	out.require(err)
+	if !judgeAll(out, test, test.NewJudge(sources.Locate), scenarios) {
 		return
 	}
 	var note string
-	t.Run("recorded", func(t *testing.T) {
-		t.Helper()
-		note, err = compareWithGoldenFile(t, test, file)
-		if err != nil {
-			t.Error(test.Hide(err.Error()))
-		}
+	out.run("recorded", func(out console) {
+		out.t.Helper()
+		note, err = compareWithGoldenFile(out, test, file)
+		out.check(err)
 	})
 	// Log any remark from the comparison with the golden file in the parent test. Without -v, go
 	// test would hide the log of the subtest "recorded" if that subtest passes while other subtests
 	// fail.
-	logNotes(t, note)
-	if err := test.Finish(); err != nil {
-		t.Error(test.Hide(err.Error()))
-	}
+	out.log(note)
+	out.check(test.Finish())
 }
 
 // validate returns an error if a field of s or a call of Accept is invalid, or if the test method
@@ -114,7 +107,8 @@ func (s Service[M]) validate(method plan.Method, messages int) error {
 
 // spec converts s and its messages to the configuration for package engine, which runs the test.
 // That package is not generic, so the Spec refers to each message by its index in messages.
-func (s Service[M]) spec(method plan.Method, messages []M, database *op.Database, sources *source.Index) *engine.Spec {
+func (s Service[M]) spec(method plan.Method, messages []M, database *op.Database, sources *source.Index, secrets *state.Secrets) *engine.Spec {
+	secrets.Add(database.Password)
 	spec := &engine.Spec{
 		Method:        method,
 		Ignore:        s.Ignore,
@@ -124,18 +118,24 @@ func (s Service[M]) spec(method plan.Method, messages []M, database *op.Database
 		Timeout:       s.Timeout,
 		Attempts:      s.Attempts,
 		Database:      &database.Backend,
-		Password:      database.Password,
-		OnBuild:       sources.AddProgram,
+		Secrets:       secrets,
 		LooksLikeWord: source.LooksLikeWord,
 		IsInCode:      sources.IsInCode,
 	}
+	spec.OnBuild = func(binary, root string) {
+		sources.AddProgram(binary, root)
+		addEnvFiles(secrets, root)
+	}
 	for _, m := range messages {
+		// A message that JSON cannot encode has no fields in which to look for secrets.
+		fields, _ := state.Message(m)
+		secrets.AddMessage(fields)
 		spec.Messages = append(spec.Messages, state.Describe(m))
 		spec.Shown = append(spec.Shown, state.Show(m))
 	}
 	hosts := new(sync.Map)
 	spec.Start = func(p *engine.Process) (engine.Handler, error) {
-		handle, err := s.Start(&Process{op.NewHandle(p), p, database, sources, hosts})
+		handle, err := s.Start(&Process{op.NewHandle(p), p, database, sources, hosts, secrets})
 		if err != nil || handle == nil {
 			return nil, err
 		}
@@ -162,29 +162,29 @@ func (s Service[M]) spec(method plan.Method, messages []M, database *op.Database
 	return spec
 }
 
-// judgeAll reports each scenario as a subtest of t, and then prints the failures. A failed subtest
+// judgeAll reports each scenario as a subtest, and then prints the failures. A failed subtest
 // prints nothing itself, since many scenarios usually fail in the same way. The subtests run one
 // after another, so that the output has a fixed order. judgeAll stops early and returns false if a
 // scenario shows that the test itself is set up wrongly, because the remaining scenarios would fail
 // in the same way.
-func judgeAll(t *testing.T, test *engine.Test, j *judge.Judge, scenarios []*plan.Scenario) bool {
-	t.Helper()
+func judgeAll(out console, test *engine.Test, j *judge.Judge, scenarios []*plan.Scenario) bool {
+	out.t.Helper()
 	judged := 0
 	isAborted := false
 	for _, scenario := range scenarios {
-		t.Run(scenario.Name(), func(t *testing.T) {
-			t.Helper()
+		out.run(scenario.Name(), func(out console) {
+			out.t.Helper()
 			judged++
-			switch v := j.Decide(scenario, test.Outcomes(scenario), runPattern(t)); v.Status {
+			switch v := j.Decide(scenario, test.Outcomes(scenario), runPattern(out.t)); v.Status {
 			case judge.Passed:
-				logNotes(t, v.Text)
+				out.log(v.Text)
 			case judge.Skipped:
-				t.Skip(v.Text)
+				out.skip(v.Text)
 			case judge.Failed:
-				t.Fail()
+				out.t.Fail()
 			case judge.Aborted:
 				isAborted = true
-				t.Error(test.Hide(v.Text))
+				out.fail(v.Text)
 			}
 		})
 		if isAborted {
@@ -192,39 +192,16 @@ func judgeAll(t *testing.T, test *engine.Test, j *judge.Judge, scenarios []*plan
 		}
 	}
 	for _, text := range j.Reports() {
-		t.Error(test.Hide(text))
+		out.fail(text)
 	}
-	logNotes(t, test.Hide(j.Tolerated()))
-	announce(t, test.Hide(j.Untested()))
+	out.log(j.Tolerated())
+	out.announce(j.Untested())
 	if !isAborted && judged == len(scenarios) {
 		for _, err := range j.Unneeded() {
-			t.Error(err)
+			out.check(err)
 		}
 	}
 	return !isAborted
-}
-
-// announce shows a note to the user even if t passes, unless the note is empty. go test shows the
-// log of a passing test only with -v, so the note then goes to standard output.
-func announce(t *testing.T, note string) {
-	t.Helper()
-	switch {
-	case note == "":
-	case testing.Verbose(), t.Failed():
-		t.Log(note)
-	default:
-		fmt.Printf("%s: %s\n", t.Name(), note)
-	}
-}
-
-// logNotes writes each note that is not empty to the log of t.
-func logNotes(t *testing.T, notes ...string) {
-	t.Helper()
-	for _, note := range notes {
-		if note != "" {
-			t.Log(note)
-		}
-	}
 }
 
 // selectsSubtests reports whether the -run flag of go test has a pattern for the subtests of t, as

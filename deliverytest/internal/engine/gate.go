@@ -157,7 +157,7 @@ func (r *run) decidePublish(through *Process, o op.Operation) decision {
 // run.mu.
 func (r *run) decideHTTP(through *Process, o op.Operation) decision {
 	name := op.Name{Verb: o.Name.Verb, Target: o.Name.Target}.String()
-	r.learnSecrets(o.HTTP.Secrets)
+	r.learnSecrets(o.HTTP)
 	if r.Ignores(state.CallPrefix+name, "") {
 		return decision{verdict: op.Pass}
 	}
@@ -184,9 +184,9 @@ func (r *run) decideHTTP(through *Process, o op.Operation) decision {
 			r.trace.Operation(p.name, response.Remark, "")
 		}
 		if response.Outcome == op.Stored {
-			row := state.RequestRow(o.HTTP.Params, o.HTTP.Body)
-			r.requests = state.AddRequest(r.requests, state.Request{
-				Name: name, Resource: o.HTTP.Resource, Row: row, Volatile: o.HTTP.Volatile,
+			row := state.RequestRow(o.HTTP.Params, o.HTTP.Headers, o.HTTP.Body)
+			r.requests = append(r.requests, state.Request{
+				Name: name, Resource: o.HTTP.Resource, Row: row, Volatile: o.HTTP.Volatile, Issued: o.HTTP.Issued,
 			})
 		}
 		return decision{verdict: verdict}

@@ -21,6 +21,7 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/judge"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/plan"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
 // The tests of this package run whole services under the engine, as a user's test does. The
@@ -186,7 +187,7 @@ func (c testCase) run() (v verdict) {
 	defer func() {
 		v.notes = append(v.notes, test.Notes()...)
 		if err := errors.Join(v.err, test.Close()); err != nil {
-			v.err = errors.New(test.Hide(err.Error()))
+			v.err = errors.New(test.Secrets.Printable(err.Error()))
 		}
 	}()
 	scenarios, notes, err := test.Explore()
@@ -217,9 +218,9 @@ func (c testCase) run() (v verdict) {
 	v.notes = append(v.notes, j.Tolerated(), j.Untested())
 	for _, text := range j.Reports() {
 		if startOfReport.MatchString(text) {
-			v.failures = append(v.failures, test.Hide(text))
+			v.failures = append(v.failures, test.Secrets.Printable(text))
 		} else {
-			v.notes = append(v.notes, test.Hide(text))
+			v.notes = append(v.notes, test.Secrets.Printable(text))
 		}
 	}
 	if c.records {
@@ -235,6 +236,7 @@ func (c testCase) spec(m *fakeMachine) *Spec {
 		Database:      databaseBackend,
 		IsPartial:     c.only != "" || c.faults != nil,
 		OnBuild:       func(_, _ string) {},
+		Secrets:       new(state.Secrets),
 		OnPlan:        func(int) {},
 		LooksLikeWord: regexp.MustCompile(`^[a-z]+$`).MatchString,
 		IsInCode:      func(text string) bool { return strings.Contains("charges transfers links retry aa ab", text) },

@@ -55,7 +55,7 @@ func TestMisuse(t *testing.T) {
 		{name: "the handler fails", service: service{handle: func(*app, event) error { return errors.New("broken") }}, stops: "message 1 fails: broken"},
 		{
 			name: "an error has the password", service: service{handle: func(*app, event) error { return errors.New("cannot use u:a%20b@host") }},
-			configure: func(s *Spec) { s.Password = "a b" }, stops: "cannot use u:xxxxx@host",
+			configure: func(s *Spec) { s.Secrets.Add("a b") }, stops: "cannot use u:xxxxx@host",
 		},
 		{name: "the handler panics", service: service{handle: func(*app, event) error { panic("out of cheese") }}, stops: "the handler ends in a panic: out of cheese"},
 		{name: "the handler has no effect", service: service{handle: func(a *app, _ event) error { return setStatus(a, event{}) }}, stops: "message 1 succeeds, but changes nothing"},

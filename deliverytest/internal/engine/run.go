@@ -48,9 +48,6 @@ type run struct {
 	isShared bool
 	// servers holds the databases, brokers and stubbed HTTP APIs that the run has opened.
 	servers
-	// secrets holds the texts that must not appear in the test's output. All runs of the test share
-	// it.
-	secrets *secrets
 	// vocabulary tells the fixed words in Redis keys and URL paths from short random codes. All runs
 	// of the test share it.
 	vocabulary *vocabulary
@@ -219,7 +216,6 @@ func (t *Test) newRun(from *template) (*run, error) {
 		machine:      t.machine,
 		pool:         t.pool,
 		traffic:      &t.traffic,
-		secrets:      &t.secrets,
 		placeholders: t.placeholders,
 		vocabulary:   t.vocabulary,
 		outdated:     t.outdated,

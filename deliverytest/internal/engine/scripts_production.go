@@ -64,7 +64,8 @@ func (r *run) buildBacklog(messages []int, isMalformed bool) (*work, error) {
 		if _, err := d.Try(d.Body); err != nil {
 			return nil, r.giveUp(judge.Misuse, err.Error())
 		}
-		r.locked(func() { r.trace.Begins(judge.Nobody, "this waits in the broker: "+state.Short(d.Body), "") })
+		body := state.Short(state.TextOf([]byte(d.Body)))
+		r.locked(func() { r.trace.Begins(judge.Nobody, "this waits in the broker: "+body, "") })
 	}
 	r.locked(func() {
 		w.isGiven = true

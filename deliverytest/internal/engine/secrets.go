@@ -1,84 +1,28 @@
 package engine
 
 import (
-	"encoding/json"
 	"errors"
-	"net/url"
 	"slices"
 	"strings"
-	"sync"
 
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
-// This file keeps secrets, such as passwords and tokens, out of a test's output and out of its
-// golden file.
+// This file adds the secrets that only a run can show to those of the test: the secrets in the
+// service's HTTP requests, and in what the code under test prints or returns.
 
-// secrets is a set of texts that must not be shown, such as passwords and tokens. It is safe for
-// concurrent use.
-type secrets struct {
-	// mu guards forms.
-	mu sync.Mutex
-	// forms holds each secret as it is, and as it is escaped in a URL and in JSON. The longest
-	// forms come first, so that a secret that contains another secret is hidden as a whole.
-	forms []string
-}
-
-// add adds a secret to the set, together with its escaped forms. It ignores the empty string.
-func (s *secrets) add(text string) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if text == "" || slices.Contains(s.forms, text) {
-		return
-	}
-	inJSON, _ := json.Marshal(text)
-	forms := []string{
-		url.UserPassword("", text).String()[1:],
-		url.QueryEscape(text),
-		url.PathEscape(text),
-		string(inJSON[1 : len(inJSON)-1]),
-		text,
-	}
-	s.forms = append(s.forms, slices.Compact(forms)...)
-	slices.SortStableFunc(s.forms, func(a, b string) int { return len(b) - len(a) })
-}
-
-// hide returns text with each secret of the set replaced by [state.Hidden].
-func (s *secrets) hide(text string) string {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	for _, form := range s.forms {
-		text = strings.ReplaceAll(text, form, state.Hidden)
-	}
-	return text
-}
-
-// Hide returns a report with each known secret replaced by [state.Hidden]. It also replaces the
-// beginning of a secret that the report has cut short with "...".
-func (t *Test) Hide(report string) string {
-	report = t.secrets.hide(report)
-	t.secrets.mu.Lock()
-	defer t.secrets.mu.Unlock()
-	for _, form := range t.secrets.forms {
-		for n := len(form) - 1; n >= state.ShortestSecret && strings.Contains(report, form[:state.ShortestSecret]); n-- {
-			report = strings.ReplaceAll(report, form[:n]+"...", state.Hidden+"...")
-		}
-	}
-	return report
-}
-
-// hide returns a text that the code under test has printed or returned, with its secrets replaced.
-// It replaces [Spec.Password], the secrets seen in HTTP requests, and anything else that looks like
-// a secret.
+// hide returns a text that the code under test has printed or returned, without the test's secrets
+// and without anything else that looks like a secret.
 func (r *run) hide(text string) string {
-	var local secrets
-	local.add(r.Password)
+	text = r.Secrets.Hide(text)
+	var local state.Secrets
 	for _, secret := range state.SecretsIn(text) {
-		if r.mayBeSecret(secret) {
-			local.add(secret)
+		if !strings.Contains(secret, state.Hidden) && r.mayBeSecret(secret) {
+			local.Add(secret)
 		}
 	}
-	return r.secrets.hide(local.hide(text))
+	return local.Hide(text)
 }
 
 // hideError returns err if its message has no secrets. Otherwise it returns a new error, whose
@@ -99,34 +43,37 @@ func (r *run) mayBeSecret(text string) bool {
 	return len(text) >= state.ShortestSecret && !state.IsKnown(text, r.Messages, r.seed)
 }
 
-// learnSecrets records those of the candidates that may be secrets, so that all later output hides
-// them. The candidates are values from an HTTP request of the service, such as a token in a header.
-// The caller holds run.mu.
-func (r *run) learnSecrets(candidates []string) {
-	for _, text := range candidates {
+// learnSecrets adds the secrets in the headers of an HTTP request of the service to those of the
+// test, and also the other values in the request that may be secrets. The caller holds run.mu.
+func (r *run) learnSecrets(request op.HTTPRequest) {
+	for name, value := range request.Headers {
+		r.Secrets.AddSetting(name, value)
+	}
+	for _, text := range request.Secrets {
 		if !slices.Contains(r.sentSecrets, text) && r.mayBeSecret(text) {
 			r.sentSecrets = append(r.sentSecrets, text)
-			r.secrets.add(text)
+			r.Secrets.Guess(text)
 		}
 	}
 }
 
-// unknownSecrets returns the possible secrets from the HTTP requests of r, for hiding in the golden
-// file. It leaves out the values that the service has also stored in its database, since these are
-// IDs. The caller must not hold run.mu.
-func (r *run) unknownSecrets() *secrets {
+// recordedSecrets returns the secrets to hide in the golden file of r: those that are known by their
+// origin, and the possible secrets in the HTTP requests of r. Of the latter, it leaves out the values
+// that the service has also stored in its database, since these are IDs. The caller must not hold
+// run.mu.
+func (r *run) recordedSecrets() *state.Secrets {
 	var sent []string
 	r.locked(func() { sent = r.sentSecrets })
-	unknown := new(secrets)
+	secrets := r.Secrets.WithoutGuesses()
 	if len(sent) == 0 {
-		return unknown
+		return secrets
 	}
 	// If the rows cannot be read, all possible secrets are hidden.
 	rows, _ := r.rows()
 	for _, text := range sent {
 		if !state.IsKnown(text, nil, rows) {
-			unknown.add(text)
+			secrets.Guess(text)
 		}
 	}
-	return unknown
+	return secrets
 }

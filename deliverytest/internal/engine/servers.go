@@ -297,6 +297,7 @@ type effects struct {
 func (r *run) addMessage(p *Process, topic string, row state.Row) {
 	r.relay.HasRivalPublished = r.relay.HasRivalPublished || p.IsStandby
 	if row != nil {
+		r.Secrets.AddMessage(row)
 		r.published = append(r.published, state.Entry{Source: state.TopicPrefix + topic, Row: row})
 	}
 }

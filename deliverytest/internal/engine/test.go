@@ -53,9 +53,10 @@ type Spec struct {
 	// Database is the test's SQL server. A program that dials the server's default port, such as
 	// 5432, gets a proxy for it, even if the Start function has not asked for its address.
 	Database *op.Backend
-	// Password is a secret that is hidden in everything that the code under test prints or returns.
-	// It may be empty.
-	Password string
+	// Secrets holds the texts that the test must neither print nor record. The runs add what they see
+	// in the service's requests. The caller must pass each text of the test through
+	// [state.Secrets.Printable].
+	Secrets *state.Secrets
 	// OnBuild is called before each start of an executable under test, with the path of its binary.
 	// root is the directory of its module, if the test has compiled the binary.
 	OnBuild func(binary, root string)
@@ -91,9 +92,6 @@ type Test struct {
 	pool *pool
 	// traffic collects the network addresses that the program has used in any run.
 	traffic traffic
-	// secrets holds the secrets that any run has seen in an HTTP request. They are hidden in all
-	// output.
-	secrets secrets
 	// vocabulary tells the fixed words in Redis keys and URL paths from short random codes.
 	vocabulary *vocabulary
 	// template holds the contents of the databases after the test's setup. Each run starts from a
@@ -223,7 +221,7 @@ func (t *Test) Recorder() state.Recorder {
 		Placeholders: t.placeholders,
 		Seed:         t.template.rows,
 		Ignored:      t.Ignores,
-		Hide:         t.first.unknownSecrets().hide,
+		Secrets:      t.first.recordedSecrets(),
 	}
 }
 

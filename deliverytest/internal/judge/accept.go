@@ -59,7 +59,9 @@ func (a Acceptance) covered(kind *fault.Kind, results []wrongResult) (names []st
 			names = append(names, set...)
 		}
 	}
-	needsNoFault := func(w wrongResult) bool { return w.name == what && (w.Kind == state.Duplicate || w.standsAlone()) }
+	needsNoFault := func(w wrongResult) bool {
+		return state.Matches(what, w.name) && (w.Kind == state.Duplicate || w.standsAlone())
+	}
 	if slices.ContainsFunc(results, needsNoFault) {
 		add(what)
 	}
@@ -77,10 +79,12 @@ func (a Acceptance) covered(kind *fault.Kind, results []wrongResult) (names []st
 }
 
 // isNamed returns a function that reports whether a wrong result has one of the names, with or
-// without its direction.
+// without its direction. A name may have [state.Hidden] in place of a secret, as a report prints it.
 func isNamed(names ...string) func(wrongResult) bool {
 	return func(w wrongResult) bool {
-		return slices.Contains(names, w.name) || w.Name != "" && slices.Contains(names, w.Name)
+		return slices.ContainsFunc(names, func(name string) bool {
+			return state.Matches(name, w.name) || w.Name != "" && state.Matches(name, w.Name)
+		})
 	}
 }
 
@@ -99,10 +103,10 @@ func (a Acceptance) coversScenario(s *plan.Scenario, o *Outcome) bool {
 		return o.IsSwallowed
 	case what == s.Kind.Name && s.Kind.IsAcceptedByName:
 		return true
-	case what == fault.AnyFault.String()+s.Place():
+	case state.Matches(what, fault.AnyFault.String()+s.Place()):
 		return s.Kind.IsIn(fault.AnyFault)
 	}
-	return len(s.Faults) > 0 && what == s.Label()
+	return len(s.Faults) > 0 && state.Matches(what, s.Label())
 }
 
 // unaccepted returns the wrong results of the outcome o that the test does not tolerate, and the

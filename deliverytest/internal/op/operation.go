@@ -144,6 +144,10 @@ type HTTPRequest struct {
 	// /charges/17?page=3, it has 17 under the key "(path).2" and 3 under "(query).page".
 	Params map[string]string
 
+	// Headers holds the headers that say what the request asks for, and for whom, by name. It lacks
+	// transport headers, such as User-Agent, and the idempotency key.
+	Headers map[string]string
+
 	// Body is the request's body, decompressed. A form has been converted to JSON.
 	Body []byte
 	// Resource is the URL that a PUT replaces or a DELETE removes. It is empty for other methods.
@@ -153,8 +157,11 @@ type HTTPRequest struct {
 	Secrets []string
 
 	// Volatile holds the secret values in the request that may differ from run to run, such as
-	// access tokens. These values are ignored when the requests of two runs are compared.
+	// access tokens. Such a value is compared only if all fault-free runs agree on it.
 	Volatile []string
+
+	// Issued holds the tokens that the stubs of the run have given out before the request.
+	Issued []string
 }
 
 // ID returns what identifies o among the requests that the service makes for one message, such as

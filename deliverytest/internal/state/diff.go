@@ -74,8 +74,8 @@ func (d Difference) Pattern() string {
 // or a field without its expected value.
 func (d Difference) IsLacking() bool { return d.Kind == Missing || d.Kind == Changed }
 
-// IsHeader reports whether the field that differs is a message header.
-func (d Difference) IsHeader() bool { return strings.HasPrefix(d.Field, headerPrefix) }
+// IsHeader reports whether the field that differs is a header, or a token in an HTTP call.
+func (d Difference) IsHeader() bool { return isOptional(d.Field) }
 
 // Lateness returns the actual time minus the expected time if d is a changed time, and 0 for any
 // other difference.
@@ -261,7 +261,7 @@ func nearest(e Entry, candidates Snapshot) (best int, fields []string) {
 		for name, value := range e.Row {
 			if candidates[i].Row[name] != value {
 				differing[name] = true
-			} else if !strings.HasPrefix(name, headerPrefix) && !strings.HasSuffix(name, encodingField) {
+			} else if !isOptional(name) && !strings.HasSuffix(name, encodingField) {
 				shared++
 			}
 		}

@@ -37,8 +37,10 @@ func Patterns(patterns []string) Filter {
 }
 
 // matches reports whether name matches pattern, as [path.Match] does. In the name of an HTTP call,
-// a table or a key, however, a star also matches slashes.
+// a table or a key, however, a star also matches slashes. [Hidden] stands for any secret, since a
+// report prints it in a suggested pattern.
 func matches(pattern, name string) bool {
+	pattern = strings.ReplaceAll(pattern, Hidden, "?*")
 	if strings.HasPrefix(name, CallPrefix) || IsTable(name) {
 		pattern, name = strings.ReplaceAll(pattern, "/", "\n"), strings.ReplaceAll(name, "/", "\n")
 	}

@@ -96,13 +96,14 @@ func (f *GoldenFile) Encode() []byte {
 	for _, table := range f.unchanged {
 		unchanged = append(unchanged, Quote(table))
 	}
-	return fmt.Appendf(nil, "{\n\t\"version\": %d,\n\t\"recorded\": [%q, %q, %q],\n"+
+	text := fmt.Sprintf("{\n\t\"version\": %d,\n\t\"recorded\": [%q, %q, %q],\n"+
 		"\t\"written\": %s,\n\t\"deleted\": %s,\n\t\"unchanged\": [%s]\n}\n",
 		f.Version,
 		f.recorded.Epoch.Format(time.RFC3339),
 		f.recorded.Began.Format(time.RFC3339),
 		f.recorded.Ended.Format(time.RFC3339),
 		section(false), section(true), strings.Join(unchanged, ", "))
+	return []byte(escapeControls(text))
 }
 
 // Decode parses a golden file of any supported version, however its JSON is indented. An error

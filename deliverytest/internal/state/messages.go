@@ -13,7 +13,8 @@ import (
 
 // originalsOf returns, for each element of rows, the index of the first message or HTTP call that
 // the element repeats, or else the element's own index. A message with a newly generated ID is not
-// a duplicate, but a message that differs only by a later timestamp is.
+// a duplicate, but a message that differs only by a later timestamp is, and so is an HTTP call
+// that differs only by its headers and tokens.
 func originalsOf(rows []splitEntry) (originals []int) {
 	first := map[entryKey]int{}
 	for i, r := range rows {
@@ -21,9 +22,10 @@ func originalsOf(rows []splitEntry) (originals []int) {
 		if !IsSent(r.Source) {
 			continue
 		}
+		isOfAttempt := func(source, name string) bool { return strings.HasPrefix(source, CallPrefix) && isOptional(name) }
 		k := render(rows[i:i+1], func(p *part) string {
 			return map[partKind]string{clockTime: "<now>", amount: p.placeholder}[p.kind]
-		})[0].key()
+		}).Without(isOfAttempt)[0].key()
 		if _, isSeen := first[k]; !isSeen {
 			first[k] = i
 		}

@@ -145,8 +145,8 @@ func (ph *Placeholders) split(snap Snapshot) []splitEntry {
 // splitLocked is [Placeholders.split] for a caller that already holds ph.mu.
 func (ph *Placeholders) splitLocked(snap Snapshot) (rows []splitEntry) {
 	for _, e := range snap.Without(func(source, name string) bool {
-		return strings.HasPrefix(name, headerPrefix) && !ph.fields[source+"."+name].isStableHeader
-	}) {
+		return isOptional(name) && !ph.fields[source+"."+name].isStableHeader
+	}).withoutReplaced() {
 		all := map[string][]part{}
 		for name, literal := range e.Row {
 			if ph.isConstant(e, name) {

@@ -101,8 +101,8 @@ type fieldProfile struct {
 	// amounts holds the ranges within which the field's numbers count as equal, because they differ
 	// slightly between fault-free runs.
 	amounts []amountRange
-	// isStableHeader is true for a message header that is the same in all fault-free runs, apart
-	// from any time in it. Other headers, such as trace IDs, are not compared.
+	// isStableHeader is true for a header or a secret's checksum that all fault-free runs agree on,
+	// apart from any time in it. Other headers, such as trace IDs, are not compared.
 	isStableHeader bool
 }
 
@@ -238,7 +238,7 @@ func (ph *Placeholders) Learn(first, other []Snapshot) {
 			return !ph.hasNewWord(field, literal, a[field][literal].Clock)
 		})
 		switch {
-		case strings.Contains(field, "."+headerPrefix):
+		case strings.Contains(field, "."+headerPrefix), strings.HasSuffix(field, secretField):
 			hasNewID := func(literal string) bool {
 				parts := ph.splitTokens(field, literal, unquote(literal), a[field][literal].Clock, false)
 				return slices.ContainsFunc(parts, func(p part) bool { return p.kind == generated })

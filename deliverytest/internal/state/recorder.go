@@ -1,6 +1,7 @@
 package state
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -25,30 +26,53 @@ type Recorder struct {
 	Seed map[string][]string
 	// Ignored selects the tables, topics and fields that the test leaves out of comparisons.
 	Ignored Filter
-	// Hide returns a text with its secrets replaced. If Hide is nil, nothing is hidden.
-	Hide func(string) string
+	// Secrets holds the texts that the golden file must not hold, and must not depend on.
+	Secrets *Secrets
 }
 
-// withoutSecrets applies rec.Hide to each string value in snap. Generated IDs must already have
-// been replaced by placeholders, because an ID can look like a secret.
-func (rec Recorder) withoutSecrets(snap Snapshot) Snapshot {
-	if rec.Hide == nil {
-		return snap
-	}
-	return snap.rewrite(func(e Entry, name string) string {
-		if literal := e.Row[name]; strings.HasPrefix(literal, `"`) {
-			return rec.Hide(literal)
-		}
-		return e.Row[name]
+// IsFit reports whether f holds no secret and no large value, as a file may that an earlier release
+// has written.
+func (rec Recorder) IsFit(f *GoldenFile) bool {
+	return slices.EqualFunc(f.entries, withoutLarge(rec.Secrets.hideAll(f.entries)), func(a, b Entry) bool {
+		return a.key() == b.key()
 	})
+}
+
+// Unknown is [GoldenFile.Unknown] for names that may have secrets in them.
+func (rec Recorder) Unknown(f *GoldenFile) Filter {
+	hidden := *f
+	hidden.entries = rec.Secrets.hideAll(f.entries)
+	isUnknown := hidden.Unknown()
+	return func(source, field string) bool { return isUnknown(rec.Secrets.Hide(source), rec.Secrets.Hide(field)) }
+}
+
+// asStored returns the final state got without secrets and large values, as a golden file would hold
+// it. want holds the entries of the file. Where want has [Hidden], any text in got is replaced by it
+// too, because the file may have been written on a machine with other secrets.
+func (rec Recorder) asStored(want, got Snapshot) Snapshot {
+	byField := samplesOf([]Snapshot{want})
+	return withoutLarge(rec.Secrets.hideAll(got).rewrite(func(e Entry, name string) string {
+		literal := e.Row[name]
+		stored := byField[e.Source+"."+name]
+		if _, isStored := stored[literal]; isStored || isBlank(literal) {
+			return literal
+		}
+		best := ""
+		for _, candidate := range sortedKeys(stored) {
+			if len(candidate) > len(best) && strings.Contains(candidate, Hidden) && Matches(unquote(candidate), unquote(literal)) {
+				best = candidate
+			}
+		}
+		return cmp.Or(best, literal)
+	}))
 }
 
 // Record returns the golden file for snap, the final state of a fault-free run.
 func (rec Recorder) Record(snap Snapshot) *GoldenFile {
-	rows := rec.split(snap.unfolded().Without(rec.Ignored))
+	rows := rec.split(snap.unfolded().Without(rec.Ignored, isSecretField))
 	matchTimes(rows, nil)
 	places := rec.uuidNames(rows)
-	f := &GoldenFile{Version: FileVersion, entries: collapse(rec.withoutSecrets(render(rows, func(p *part) string {
+	rendered := render(rows, func(p *part) string {
 		switch {
 		case p.kind == amount:
 			return anyAmount
@@ -58,16 +82,19 @@ func (rec Recorder) Record(snap Snapshot) *GoldenFile {
 			return ""
 		}
 		return p.placeholder
-	})))}
+	})
+	f := &GoldenFile{Version: FileVersion, entries: collapse(withoutLarge(rec.Secrets.hideAll(rendered)))}
 	if len(snap) > 0 {
 		f.recorded = snap[0].Clock
 		// Round the run's end time up, because the golden file stores whole seconds.
 		f.recorded.Ended = f.recorded.Ended.Add(time.Second)
 	}
 	changed := f.entries.Sources()
-	f.unchanged = slices.DeleteFunc(sortedKeys(rec.Seed), func(table string) bool {
-		return slices.Contains(changed, table) || rec.Ignored(table, "")
-	})
+	for _, table := range sortedKeys(rec.Seed) {
+		if name := rec.Secrets.Hide(table); !slices.Contains(changed, name) && !rec.Ignored(table, "") {
+			f.unchanged = append(f.unchanged, name)
+		}
+	}
 	return f
 }
 
@@ -172,16 +199,16 @@ func (rec Recorder) eachSeedUUID(f func(id, table, field string, row int)) {
 // Diff returns the differences between the golden file f and the final state snap. It leaves out
 // tables, columns and message headers that did not exist when f was written.
 func (rec Recorder) Diff(f *GoldenFile, snap Snapshot) []Difference {
-	if len(snap) == 0 {
-		return rec.compare(f.entries.Without(rec.Ignored), nil, nil)
-	}
 	unknown := rec.unknownBeforeVersion3(f)
-	want := f.entries.Without(rec.Ignored, unknown)
+	want := rec.Secrets.hideAll(f.entries.Without(rec.Ignored, unknown))
+	if len(snap) == 0 {
+		return rec.compare(want, nil, nil)
+	}
 	clock := snap[0].Clock
 	translate := func(snap Snapshot) (_, _ Snapshot) {
-		snap = snap.unfolded().Without(rec.Ignored, f.Unknown(), unknown)
+		snap = snap.unfolded().Without(rec.Ignored, isSecretField, rec.Unknown(f), unknown)
 		if f.Version == 1 {
-			return want, rec.asVersion1(want, snap)
+			return withoutLarge(want), rec.asStored(want, rec.asVersion1(want, snap))
 		}
 		return rec.translate(f, want, snap, clock)
 	}
@@ -241,9 +268,9 @@ func (rec Recorder) translate(f *GoldenFile, want, snap Snapshot, clock Clock) (
 	}
 	c := calendar{f.recorded, clock}
 	for field, parts := range times {
-		c.match(strings.Join(sortedKeys(byField[field]), " "), parts)
+		c.match(strings.Join(sortedKeys(byField[rec.Secrets.Hide(field)]), " "), parts)
 	}
-	got = rec.withoutSecrets(render(rows, ownPlaceholder)).rewrite(func(e Entry, name string) string {
+	got = rec.asStored(want, render(rows, ownPlaceholder)).rewrite(func(e Entry, name string) string {
 		s := byField[e.Source+"."+name]
 		_, isStored := s[e.Row[name]]
 		if !isStored && !e.IsRemoved && s[Quote(anyAmount)].Row != nil && numberPattern.MatchString(e.Row[name]) {
@@ -251,7 +278,7 @@ func (rec Recorder) translate(f *GoldenFile, want, snap Snapshot, clock Clock) (
 		}
 		return c.replaceLooseDates(e.Row[name])
 	})
-	return want.rewrite(func(e Entry, name string) string {
+	return withoutLarge(want).rewrite(func(e Entry, name string) string {
 		return c.replaceLooseDates(uuidPattern.ReplaceAllStringFunc(e.Row[name], func(id string) string {
 			if !present[id] && rec.mayBeNew(id) {
 				return anyUUID

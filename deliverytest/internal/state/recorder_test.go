@@ -18,6 +18,8 @@ type execution struct {
 	messages string
 	// ignored holds the patterns of the simulated test's Ignore list.
 	ignored []string
+	// env holds the environment variables of the simulated test.
+	env []string
 	// runs returns the final state of fault-free run 0 or 1, which begins at the time now.
 	runs func(run int, now time.Time) Snapshot
 }
@@ -29,7 +31,9 @@ func (e execution) recorder() (Recorder, Snapshot) {
 	ph := NewPlaceholders(e.seed, e.messages)
 	first := e.runs(0, e.at).At(clockAt(e.at))
 	ph.Learn([]Snapshot{first}, []Snapshot{e.runs(1, later).At(clockAt(later))})
-	return Recorder{ph, e.seed, Patterns(e.ignored), nil}, first
+	secrets := new(Secrets)
+	secrets.AddEnv(e.env)
+	return Recorder{ph, e.seed, Patterns(e.ignored), secrets}, first
 }
 
 // record returns the content of the golden file that e writes.

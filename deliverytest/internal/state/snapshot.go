@@ -60,6 +60,10 @@ type Entry struct {
 	// IsRemoved is true for a table row that existed at the start of the run and no longer exists.
 	// An update shows as one removed row and one added row.
 	IsRemoved bool
+	// Resource is the URL that an HTTP call such as a PUT replaces, without its tokens and
+	// signatures. Of several calls for one resource, only the last counts. It is empty for any other
+	// entry.
+	Resource string
 	// Clock says when the run that produced this row or message began, and when the row or message
 	// was read.
 	Clock Clock
@@ -329,7 +333,7 @@ func isBlank(literal string) bool {
 func (r Row) String() string {
 	var fields, headers []string
 	for _, name := range sortedKeys(r) {
-		if text := Quote(name) + ": " + r[name]; strings.HasPrefix(name, headerPrefix) {
+		if text := Quote(name) + ": " + r[name]; isOptional(name) {
 			headers = append(headers, text)
 		} else {
 			fields = append(fields, text)
@@ -339,13 +343,16 @@ func (r Row) String() string {
 }
 
 // Changed returns the sorted names of the fields whose values differ between r and other, or nil
-// if there are none. It does not compare headers.
+// if there are none. It does not compare headers and the checksums of secrets.
 func (r Row) Changed(other Row) (names []string) {
+	if maps.Equal(r, other) {
+		return nil
+	}
 	r, other = r.unfolded(), other.unfolded()
 	both := maps.Clone(r)
 	maps.Copy(both, other)
 	for _, name := range sortedKeys(both) {
-		if r[name] != other[name] && !strings.HasPrefix(name, headerPrefix) {
+		if r[name] != other[name] && !isOptional(name) {
 			names = append(names, name)
 		}
 	}

@@ -18,9 +18,24 @@ import (
 func Short(text string) string { return Shorten(text, 200) }
 
 // Shorten cuts text to the given number of characters, and appends "..." if it has cut anything off.
+// It first replaces each long binary value by its length and checksum.
 func Shorten(text string, limit int) string {
-	if runes := []rune(text); len(runes) > limit {
-		return string(runes[:limit]) + "..."
+	text = withoutBinary(text)
+	for i := range text {
+		if limit == 0 {
+			return text[:i] + "..."
+		}
+		limit--
+	}
+	return text
+}
+
+// showValue formats the JSON literal of a changed field, which is "" if the field is absent. A long
+// value ends in its length and checksum, since it may differ only in the part that is cut off.
+func showValue(literal string) string {
+	text := Short(cmp.Or(literal, "no value"))
+	if strings.HasSuffix(text, "...") {
+		text += " " + summaryOf(unquote(literal))
 	}
 	return text
 }
@@ -83,7 +98,7 @@ func (ph *Placeholders) fieldsByInterest(e Entry, others Snapshot) []string {
 			return other.Source == e.Source && other.Row[name] != literal
 		})
 		switch {
-		case strings.HasPrefix(name, headerPrefix), strings.HasSuffix(name, encodingField):
+		case isOptional(name), strings.HasSuffix(name, encodingField):
 			ranks[name] = 6
 		case isBlank(literal):
 			ranks[name] = 5
@@ -111,7 +126,9 @@ func (ph *Placeholders) fieldsByInterest(e Entry, others Snapshot) []string {
 func (ph *Placeholders) showRow(e Entry, others Snapshot) string {
 	var fields []string
 	for _, name := range ph.fieldsByInterest(e, others) {
-		fields = append(fields, Quote(name)+": "+e.Row[name])
+		if !isSecretField(e.Source, name) {
+			fields = append(fields, Quote(name)+": "+e.Row[name])
+		}
 	}
 	return Shorten("{"+strings.Join(fields, ", ")+"}", 500)
 }
@@ -148,7 +165,7 @@ func (ph *Placeholders) describeChange(d Difference, e Entry, changed []string) 
 			break
 		}
 	}
-	return fmt.Sprintf("%s: got %s, want %s", name, Short(cmp.Or(d.Got, "no value")), Short(cmp.Or(d.Want, "no value")))
+	return fmt.Sprintf("%s: got %s, want %s", name, showValue(d.Got), showValue(d.Want))
 }
 
 // describeOrder returns a clause that says that the topic of two messages gets early before late.

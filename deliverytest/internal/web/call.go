@@ -29,6 +29,9 @@ var (
 	// number matches a short decimal number, such as an amount or a page number.
 	number = regexp.MustCompile(`^-?\d{1,10}(?:\.\d+)?$`)
 
+	// longPiece matches six or more letters and digits in a row.
+	longPiece = regexp.MustCompile(`[A-Za-z0-9]{6,}`)
+
 	// oauthGrant matches the values of the parameter grant_type in an OAuth request for an access
 	// token.
 	oauthGrant = regexp.MustCompile(`^(?:client_credentials|password|refresh_token|authorization_code|urn:.*)$`)
@@ -52,9 +55,14 @@ type host struct {
 // "charges", as in "GET pay.example/charges/ID". The replaced segments, the query and the body go
 // into the operation's HTTP field.
 func (h host) describe(r *http.Request, body []byte) (o op.Operation, key string) {
-	d := description{host: h, fields: map[string]string{}}
+	d := description{host: h, fields: map[string]string{}, isSecretName: map[string]bool{}}
+	headers := map[string]string{}
 	for name, values := range r.Header {
 		d.inspectOuter(name, values[0])
+		value := strings.Join(values, ", ")
+		if value != "" && !words.TransportHeader.MatchString(name) && !words.IdempotencyKey.MatchString(name) {
+			headers[name] = value
+		}
 	}
 	if user, password, ok := r.BasicAuth(); ok {
 		d.inspect("password", cmp.Or(password, user))
@@ -70,7 +78,8 @@ func (h host) describe(r *http.Request, body []byte) (o op.Operation, key string
 	for name, values := range query {
 		d.inspectOuter(name, values[0])
 		if words.PresignParam.MatchString(name) || words.VolatileSecret.MatchString(name) {
-			// Leave a signature or a token out of the URL that identifies the requested resource.
+			// Leave a signature or a token out of the URL that identifies the requested resource. It
+			// still tells two resources apart if the fault-free runs agree on it; see state.Calls.
 			delete(query, name)
 		}
 		if !words.PresignParam.MatchString(name) {
@@ -89,7 +98,7 @@ func (h host) describe(r *http.Request, body []byte) (o op.Operation, key string
 
 	name := op.Name{Verb: r.Method, Target: h.name + strings.TrimSuffix(strings.Join(parts, "/"), "/")}
 	o = op.Operation{Kind: op.HTTPWrite, Name: name, Text: name.String(), Shape: name.String()}
-	o.HTTP = op.HTTPRequest{Params: d.fields, Body: body, Secrets: d.secrets, Volatile: d.volatile}
+	o.HTTP = op.HTTPRequest{Params: d.fields, Headers: headers, Body: body, Secrets: d.secrets, Volatile: d.volatile}
 	switch {
 	case slices.Contains([]string{"GET", "HEAD", "OPTIONS", "QUERY"}, r.Method), d.isForToken:
 		o.Kind = op.HTTPRead
@@ -118,6 +127,10 @@ type description struct {
 	// volatile holds the secrets that may differ between two runs, such as access tokens.
 	volatile []string
 
+	// isSecretName caches for each name of a field whether it is typical of a secret, since a large
+	// body repeats its names.
+	isSecretName map[string]bool
+
 	// isForToken is true for an OAuth request for an access token. Such a request counts as a read,
 	// although its method is POST.
 	isForToken bool
@@ -137,10 +150,12 @@ func (d *description) inspectOuter(name, value string) {
 // inspect records value as a secret if name is typical of a secret, such as "password". A number
 // under a name such as "token_amount" is a quantity, and is not recorded.
 func (d *description) inspect(name, value string) {
+	if !d.namesSecret(name) {
+		return
+	}
 	isVolatile := words.VolatileSecret.MatchString(name)
 	value = strings.TrimRight(value, " ")
-	if value == "" || words.IdempotencyKey.MatchString(name) ||
-		!state.SecretName.MatchString(name) || isVolatile && number.MatchString(value) {
+	if value == "" || words.IdempotencyKey.MatchString(name) || isVolatile && number.MatchString(value) {
 		return
 	}
 	value = value[strings.LastIndex(value, " ")+1:] // Drop a scheme such as "Bearer".
@@ -150,12 +165,23 @@ func (d *description) inspect(name, value string) {
 	}
 }
 
+// namesSecret reports whether name is typical of a secret, such as "password".
+func (d *description) namesSecret(name string) bool {
+	is, isCached := d.isSecretName[name]
+	if !isCached {
+		is = words.Secret.MatchString(name)
+		d.isSecretName[name] = is
+	}
+	return is
+}
+
 // addField records a variable segment of the path, or a query parameter. Whatever its name, the
-// value also counts as a secret, unless the value is a fixed word such as "orders", a number or a
-// text with spaces.
+// value may also be a secret if it has no spaces, and has six or more letters and digits in a row
+// that are neither a fixed word such as "orders" nor a number. So "e1.json" is no secret.
 func (d *description) addField(name, value string) {
 	d.fields[name] = value
-	if value != "" && !d.isWord(value) && !number.MatchString(value) && !strings.Contains(value, " ") {
+	isCode := func(piece string) bool { return !d.isWord(piece) && !number.MatchString(piece) }
+	if slices.ContainsFunc(longPiece.FindAllString(value, -1), isCode) && !strings.Contains(value, " ") {
 		d.secrets = append(d.secrets, value)
 	}
 }
@@ -179,7 +205,7 @@ func (d *description) walk(name string, value any) {
 		}
 	case map[string]any:
 		for field, element := range value {
-			if state.SecretName.MatchString(name) && !words.VolatileSecret.MatchString(name) {
+			if d.namesSecret(name) && !words.VolatileSecret.MatchString(name) {
 				field = name
 			}
 			d.walk(field, element)

@@ -23,6 +23,7 @@ import (
 // runs compare it and then, after a semicolon, the values that may be secret.
 func TestDescribe(t *testing.T) {
 	const form, id = "Content-Type: application/x-www-form-urlencoded", "0b9e1c52-7a41-4c8e-9d3f-5b6a7c8d9e0f"
+	checksum := regexp.MustCompile(` \(checksum \w+\)`)
 	words := source.NewIndex(".")
 	// The random ID is a literal in this file, so the index would find the ID in the test binary
 	// and take it for a word.
@@ -30,20 +31,21 @@ func TestDescribe(t *testing.T) {
 		return text != "vlnaunotzjdr" && source.LooksLikeWord(text) && (len(text) <= 6 || words.IsInCode(text))
 	}
 	for _, c := range []struct{ line, header, body, want string }{
-		{"GET /v1/payment_intents/pi_123", "", "", "reads GET h/v1/payment_intents/ID; pi_123"},
-		{"POST /2010-04-01/Accounts/AC12/Messages.json", "", "", `POST h/ID/Accounts/ID/Messages.json {"(path).1": "2010-04-01", "(path).3": "AC12"}; 2010-04-01 AC12`},
-		{"POST /bot12:AbC/sendMessage?chat=7&text=a+b&k=s3cr3t", "", "", `POST h/ID/sendMessage {"(path).1": "bot12:AbC", "(query).chat": "7", "(query).k": "s3cr3t", "(query).text": "a b"}; bot12:AbC s3cr3t`},
+		{"GET /v1/payment_intents/pi_123abc", "", "", "reads GET h/v1/payment_intents/ID; pi_123abc"},
+		{"POST /2010-04-01/Accounts/AC12/Messages.json", "", "", `POST h/ID/Accounts/ID/Messages.json {"(path).1": "2010-04-01", "(path).3": "AC12"}`},
+		{"POST /files/e1.json", "On-Behalf-Of: acct_7\nUser-Agent: sdk/1\nX-Retry-Count: 2", "", `POST h/files/ID {"(path).2": "e1.json", "(header).On-Behalf-Of": "acct_7"}`},
+		{"POST /bot12:AbC4dE/sendMessage?chat=7&text=a+b&k=s3cr3t", "", "", `POST h/ID/sendMessage {"(path).1": "bot12:AbC4dE", "(query).chat": "7", "(query).k": "s3cr3t", "(query).text": "a b"}; bot12:AbC4dE s3cr3t`},
 		{"POST /charges/vlnaunotzjdr", "", "", `POST h/charges/ID {"(path).2": "vlnaunotzjdr"}; vlnaunotzjdr`},
-		{"POST /?api_key=plain", "", "", `POST h {"(query).api_key": "xxxxx"}; plain`},
-		{"PUT /files/a?X-Amz-Signature=ab12&part=1", "", "{}", `replaces h/files/a?part=1 PUT h/files/ID {"(path).2": "a", "(query).part": "1", "body": {}}; a ab12`},
+		{"POST /?api_key=plain", "", "", `POST h {"(query).api_key": "xxxxx", "(query).api_key.(secret)": "xxxxx"}; plain`},
+		{"PUT /files/a?X-Amz-Signature=ab12&part=1", "", "{}", `replaces h/files/a?part=1 PUT h/files/ID {"(path).2": "a", "(query).part": "1", "body": {}}; ab12`},
 		{"DELETE /orders/deadbeef", "", "", `replaces h/orders/deadbeef? DELETE h/orders/ID {"(path).2": "deadbeef"}; deadbeef`},
 		{"PATCH /stock", "Idempotency-Key: k", `{"n": 1}`, `key k PATCH h/stock {"n": 1}`},
 		{"POST /pay", "X-Request-Id: r", `{"a": {"idempotency_key": "k", "grant_type": "password"}}`, `POST h/pay {"a.grant_type": "password", "a.idempotency_key": "k"}`},
 		{"POST /pay", "", `{"idempotency_key": "k", "grant_type": "promotion"}`, `key k POST h/pay {"grant_type": "promotion", "idempotency_key": "k"}`},
 		{"POST /pay", "Authorization: Bearer abcdef", `{"copy": "is abcdef", "card_token": "o-1", "token": "` + id + `"}`,
-			`POST h/pay {"card_token": "o-1", "copy": "is xxxxx", "token": "` + id + `"}; ` + id + ` abcdef o-1`},
+			`POST h/pay {"card_token": "o-1", "copy": "is xxxxx", "token": "` + id + `", "(header).Authorization.(secret)": "xxxxx", "copy.(secret)": "xxxxx"}; ` + id + ` abcdef o-1`},
 		{"POST /pay", "", `{"credentials": {"value": "first1"}, "authKey": "second2", "back": "http://a/?token=third3"}`,
-			`POST h/pay {"authKey": "second2", "back": "http://a/?token=xxxxx", "credentials.value": "first1"}; first1 second2 third3`},
+			`POST h/pay {"authKey": "second2", "back": "http://a/?token=xxxxx", "credentials.value": "first1", "back.(secret)": "xxxxx"}; first1 second2 third3`},
 		{"POST /pay", form, `token_amount=5&data={"api_key":"first1"}`, `POST h/pay {"data.(encoding)": "string", "data.api_key": "first1", "token_amount": "5"}; first1`},
 		{"POST /oauth2/token", form, "grant_type=client_credentials", "reads POST h/oauth2/token"},
 		{"POST /mail", "Content-Type: multipart/form-data; boundary=x1", "--x1\r\nContent-Disposition: form-data; name=to\r\n\r\nann\r\n--x1--\r\n", `POST h/mail {"to": "ann"}`},
@@ -56,9 +58,9 @@ func TestDescribe(t *testing.T) {
 		}
 		body, _ := io.ReadAll(r.Body)
 		o, key := host{"h", isWord}.describe(r, body)
-		request := state.Request{Name: o.Name.String(), Row: state.RequestRow(o.HTTP.Params, o.HTTP.Body), Volatile: o.HTTP.Volatile}
+		request := state.Request{Name: o.Name.String(), Row: state.RequestRow(o.HTTP.Params, o.HTTP.Headers, o.HTTP.Body), Volatile: o.HTTP.Volatile}
 		entries := state.Calls([]state.Request{request}, []string{"o-1 for ann@shop.test"}, map[string][]string{"orders": {`{"id":"` + id + `","error":"POST ?k=s3cr3t"}`}})
-		got := []string{o.Name.String(), entries[0].Row.String()}
+		got := []string{o.Name.String(), checksum.ReplaceAllString(entries[0].Row.String(), "")}
 		switch {
 		case o.Kind == op.HTTPRead:
 			got = []string{"reads", o.Name.String()}

@@ -44,7 +44,7 @@ type keyUse struct {
 
 // useOf returns what an API remembers of the request r, which the operation o describes.
 func useOf(o op.Operation, r *http.Request) keyUse {
-	request := state.Request{Row: state.RequestRow(o.HTTP.Params, o.HTTP.Body), Volatile: o.HTTP.Volatile}
+	request := state.Request{Row: state.RequestRow(o.HTTP.Params, nil, o.HTTP.Body), Volatile: o.HTTP.Volatile}
 	return keyUse{
 		name:     o.Name.String(),
 		endpoint: r.Method + " " + r.URL.EscapedPath(),

@@ -37,7 +37,7 @@ func NewBackend(name string) *op.Backend {
 func Handle(process op.Host, client op.Client, h http.Handler) {
 	c := client.(*proxy)
 	keys := process.State("keys of "+c.name, func() (any, func() (any, error)) { return new(sync.Map), nil })
-	c.stub.Store(&stub{h, keys.(*sync.Map), process})
+	c.stub.Store(&stub{h, keys.(*sync.Map), process, tokensOf(process)})
 }
 
 func (h host) Connect(gate op.Gate, _ *net.TCPAddr) op.Client {
@@ -70,6 +70,9 @@ type stub struct {
 
 	// process is the process whose requests the handler gets.
 	process op.Host
+
+	// issued holds the tokens that the stubs of the run have given out.
+	issued *issuedTokens
 }
 
 // A buffered is a connection whose first bytes have already been read into a buffer. Its Read
@@ -133,6 +136,7 @@ func (x *proxy) Serve(ctx context.Context, conn net.Conn) {
 // returns nil if the connection must be closed without a response.
 func (x *proxy) exchange(r *http.Request, body []byte) *httptest.ResponseRecorder {
 	o, key := x.describe(r, body)
+	o.HTTP.Issued = x.stub.Load().issued.all()
 	verdict, after := x.gate.Before(o)
 	switch verdict {
 	case op.Pass:
@@ -239,6 +243,7 @@ func (x *proxy) apply(o op.Operation, key string, r *http.Request, body []byte) 
 	p.handler.ServeHTTP(w, r)
 	// The first call of Result caches the response, so that concurrent later calls only read.
 	w.Result()
+	p.issued.addFrom(w)
 	switch hasSucceeded := w.Code < 300 || w.Code == http.StatusFound || w.Code == http.StatusSeeOther; {
 	case !hasSucceeded:
 		response.Remark = fmt.Sprintf("%s responds with the status %d", x.name, w.Code)

@@ -20,7 +20,7 @@ func (c *counter) ServeHTTP(http.ResponseWriter, *http.Request) { c.Add(1) }
 // post makes handler the stub behind the proxy c, and sends a POST request to the proxy's address.
 // It returns an error unless the response has the status 200.
 func post(c op.Client, addr string, handler http.Handler) error {
-	c.(*proxy).stub.Store(&stub{handler, new(sync.Map), wordyHost{}})
+	c.(*proxy).stub.Store(&stub{handler, new(sync.Map), wordyHost{}, new(issuedTokens)})
 	client := &http.Client{Transport: new(http.Transport)}
 	response, err := client.Post("http://"+addr+"/charges", "text/plain", nil)
 	if err != nil {
@@ -111,7 +111,7 @@ func TestHeadKeepsLength(t *testing.T) {
 		"a header": func(w http.ResponseWriter, _ *http.Request) { w.Header().Set("Content-Length", "5") },
 		"a body":   func(w http.ResponseWriter, _ *http.Request) { io.WriteString(w, "photo") },
 	} {
-		l.Client.(*proxy).stub.Store(&stub{handler, new(sync.Map), wordyHost{}})
+		l.Client.(*proxy).stub.Store(&stub{handler, new(sync.Map), wordyHost{}, new(issuedTokens)})
 		response, err := (&http.Client{Transport: new(http.Transport)}).Head("http://" + l.Addr() + "/photo")
 		if err != nil || response.ContentLength != 5 {
 			t.Errorf("a handler that writes %s gives %+v, %v", name, response, err)

@@ -233,22 +233,109 @@ var IdempotencyKey = define(list{
 })
 
 // Secret matches the name of a header, field or setting that may hold a secret. The library hides
-// the value in reports and in golden files, unless the test's own messages or rows contain it.
+// the value of such a setting or header if the name also matches [Credential], or if the value
+// matches [RandomValue]. It hides the value of such a field of an HTTP request unless the test's own
+// messages or rows contain it.
 //
 // After a wrong match, a harmless value is hidden, and a golden file does not show a change to it.
 // After a miss, a secret can appear in the test's output or in a golden file.
 var Secret = define(list{
-	pattern: `(?i:secret|passw|pwd|token|credential|assertion|signature|cookie|authorization|jwt|(?:^|[-_])(?:auth|pass|sig|key|appid)$|(?:api|access|private)key)|[a-z]Key$`,
+	pattern: `(?i:secret|passw|passphrase|pwd|token|credential|assertion|signature|cookie|authorization|jwt|(?:^|[-_])(?:auth|pass|sig|key|appid)$|(?:api|access|private)key)|[a-z]Key$`,
 
 	examples:        []string{"client_secret", "Authorization", "DB_PASSWORD", "x-api-key", "signingKey"},
 	counterexamples: []string{"author", "passenger", "keyword", "monkey"},
 })
 
-// VolatileSecret matches the name of a secret in an HTTP request that a correct client may renew
-// at any time, such as an access token. The library does not compare the value between runs.
+// Credential matches a name that ends in the word for a secret, such as DB_PASSWORD, and does not
+// only mention one, as PASSWORD_RESET_TOPIC does. The library hides the value of such a setting or
+// header even if it does not look random.
 //
-// A wrong match can hide a wrong value in a request. After a miss, a renewed secret can be
-// reported as a difference.
+// After a wrong match, a harmless value is hidden, and a golden file does not show a change to it.
+// After a miss, a secret that consists of words can appear in the test's output or in a golden file.
+var Credential = define(list{
+	pattern: `(?i)(?:secret|passw(?:or)?d|passphrase|.pwd|token|credentials?|authorization|signature|jwt|` +
+		`hmac(?:[-_]sha\d+)?|(?:^|[-_.])(?:auth|pass)|(?:api|access|private|secret|signing|encryption|auth|license|master|subscription)[-_.]?key)$`,
+
+	examples:        []string{"DB_PASSWORD", "PGPASSWORD", "MYSQL_PWD", "--api-key", "Authorization", "clientSecret"},
+	counterexamples: []string{"PASSWORD_RESET_TOPIC", "TOKEN_URL", "ROUTING_KEY", "PWD", "bypass"},
+})
+
+// PublicKey matches the name of a setting or header that [Secret] matches too, but that holds an ID
+// or a directory. The library does not take its value for a secret.
+//
+// After a wrong match, a secret can appear in the test's output or in a golden file. After a miss,
+// an ID is hidden, and a golden file does not show a change to it.
+var PublicKey = define(list{
+	pattern: `(?i)^(?:old)?pwd$|idempoten|(?:partition|routing|ordering|shard|dedup[a-z]*|message|cache|object)[-_.]?key$`,
+
+	examples:        []string{"OLDPWD", "Idempotency-Key", "x-partition-key", "routingKey"},
+	counterexamples: []string{"DB_PWD", "STRIPE_KEY"},
+})
+
+// RandomValue matches a text with a stretch that no person would choose as a word or a number: it
+// mixes letters and digits, changes its case often, or is very long. The library hides such a value
+// of a setting or header whose name only mentions a secret, such as STRIPE_KEY.
+//
+// After a wrong match, a harmless value is hidden. After a miss, a secret can appear in the test's
+// output or in a golden file.
+var RandomValue = define(list{
+	pattern: `[A-Za-z]\d+[A-Za-z][A-Za-z\d]{3}|[A-Za-z\d]{3}[A-Za-z]\d+[A-Za-z]|\d[A-Za-z]+\d[A-Za-z\d]{3}|[A-Za-z]{3}\d{3}|` +
+		`(?:[a-z]+[A-Z]+){2}[a-z]|[A-Za-z\d]{20}`,
+
+	examples:        []string{"zk_Qp7vLm2R", "0b9e1c52-7a41-4c8e", "plumTreeOwl", "sk_test_abc123"},
+	counterexamples: []string{"order.created.v2", "https://auth.example/oauth2/token", "3600s", "1h30m", "OrderPlaced"},
+})
+
+// OrdinaryValue matches a password that is likely to occur in other texts too: one short word or
+// number, or a usual default. The library hides such a value only where it stands as a password.
+//
+// After a wrong match, a weak password can appear in the test's output or in a golden file. After a
+// miss, a harmless word is hidden everywhere.
+var OrdinaryValue = define(list{
+	pattern: `^(?:[A-Za-z][a-z]{0,7}|\d{1,8}|postgresql|minioadmin|localstack|development)$`,
+
+	examples:        []string{"postgres", "Password", "rabbitmq", "123456", "minioadmin"},
+	counterexamples: []string{"hunter2", "swordfish", "plumTree", "top-secret"},
+})
+
+// IssuedToken matches the name of a field or header by which a stubbed HTTP API gives the service
+// a token. In the service's later requests, any such token counts as equal to any other.
+//
+// A wrong match can hide a wrong token in a request. After a miss, a renewed token can be reported
+// as a difference.
+var IssuedToken = define(list{
+	pattern: `(?i)(?:token|jwt|authorization|secret|signature|sig|session(?:[-_]?id)?|(?:api|access)[-_]?key(?:[-_]?id)?)$`,
+
+	examples:        []string{"access_token", "X-Subject-Token", "SecretAccessKey", "sessionId"},
+	counterexamples: []string{"tokens", "token_type", "account"},
+})
+
+// TransportHeader matches the name of an HTTP header that says how a request travels, which client
+// has sent it, or which attempt it is, and not what the request asks for. The library does not
+// compare such a header.
+//
+// A wrong match hides a wrong value of the header. After a miss, a correct retry or another version
+// of a client can fail the test, which then prints the line for Ignore.
+var TransportHeader = define(list{
+	pattern: `(?i)^(?:accept(?:-encoding)?|connection|content-(?:length|type|encoding|md5|digest)|date|digest|expect|host|keep-alive|` +
+		`te|trailer|transfer-encoding|via|baggage|b3|x-b3-.*|x-(?:stainless|datadog|forwarded|fern)-.*|amz-sdk-.*|` +
+		`x-amz-(?:date|content-sha256|checksum-.*|decoded-content-length)|x-goog-(?:api-client|gcs-idempotency-token))$|` +
+		`user-agent|telemetry|retr(?:y|ies)|redeliver|attempt|timeout|deadline|nonce|(?:^|-)(?:sdk|try|trace(?:parent|state|id)?|span)(?:$|-)|` +
+		`(?:request|correlation|invocation)-?id$|client-(?:version|info)$`,
+
+	examples: []string{
+		"User-Agent", "Content-Length", "X-Stainless-Retry-Count", "Amz-Sdk-Request", "X-Delivery-Attempt",
+		"Traceparent", "X-Request-Id", "X-Stripe-Client-Telemetry",
+	},
+	counterexamples: []string{"On-Behalf-Of", "Stripe-Account", "Accept-Language", "If-Match", "X-Country", "Authorization"},
+})
+
+// VolatileSecret matches the name of a secret in an HTTP request that a correct client may renew
+// at any time, such as an access token. The library compares the value only if all fault-free runs
+// agree on it, and if no stub has issued it.
+//
+// After a wrong match, a golden file does not show a change to the value. After a miss, a renewed
+// secret can be reported as a difference.
 var VolatileSecret = define(list{
 	pattern: `(?i)token|assertion|signature|cookie|authorization|jwt|(?:^|[-_])sig$`,
 
