@@ -43,13 +43,16 @@ type Request struct {
 	Issued []string
 }
 
+// bodies remembers the fields of large request bodies.
+var bodies Memo[Row]
+
 // RequestRow returns the fields of an HTTP request: the fields of its body, its headers, and one
 // field for each element of url, which maps the name of a path segment or query parameter to its
 // value.
 func RequestRow(url, headers map[string]string, body []byte) Row {
 	row := Row{}
 	if len(body) > 0 {
-		row = Envelope("", "", nil, body)
+		row = maps.Clone(bodies.Of("", string(body), func() Row { return Envelope("", "", nil, body) }))
 	}
 	for name, value := range url {
 		row[name] = Quote(TextOf([]byte(value)))

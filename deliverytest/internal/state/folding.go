@@ -1,6 +1,7 @@
 package state
 
 import (
+	"maps"
 	"slices"
 	"strings"
 )
@@ -23,13 +24,20 @@ func isFolded(literal string) bool {
 	return len(literal) >= foldSize && (literal[0] == '{' || literal[0] == '[')
 }
 
+// unfoldings remembers the fields of large JSON values.
+var unfoldings Memo[Row]
+
 // unfoldedIf returns a copy of r in which each large JSON object or array is flattened into fields,
 // if the function is returns true for the name of the field that holds it.
 func (r Row) unfoldedIf(is func(name string) bool) Row {
 	all := make(Row, len(r))
 	for name, literal := range r {
 		if isFolded(literal) && is(name) {
-			all.add(name, []byte(literal), rowForm{})
+			maps.Copy(all, unfoldings.Of(name, literal, func() Row {
+				fields := Row{}
+				fields.add(name, []byte(literal), rowForm{})
+				return fields
+			}))
 		} else {
 			all[name] = literal
 		}

@@ -200,10 +200,16 @@ func (ph *Placeholders) partsOf(field, literal string, c Clock) (parts []part) {
 	return parts
 }
 
+// A finder finds the matches of a pattern, as a [regexp.Regexp] does.
+type finder interface {
+	// FindAllStringIndex returns the start and the end of each match in text, if n is negative.
+	FindAllStringIndex(text string, n int) [][]int
+}
+
 // splitAt splits text at the matches of pattern. Each match becomes the parts that f returns for
 // it, and the text between matches becomes plain parts. If f returns nil, the match stays plain
 // text.
-func splitAt(pattern *regexp.Regexp, text string, f func(match string) []part) (parts []part) {
+func splitAt(pattern finder, text string, f func(match string) []part) (parts []part) {
 	end := 0
 	for _, at := range pattern.FindAllStringIndex(text, -1) {
 		if found := f(text[at[0]:at[1]]); found != nil {
@@ -230,7 +236,7 @@ func (ph *Placeholders) splitTokens(field, literal, text string, c Clock, varies
 	if !strings.ContainsAny(text, "0123456789") {
 		return withPlain(nil, text)
 	}
-	return splitAt(tokenPattern, text, func(token string) []part {
+	return splitAt(tokenFinder{}, text, func(token string) []part {
 		if isUUID(token) {
 			if ph.given[strings.ToLower(token)] || ph.isStable("", token) {
 				return []part{{kind: givenUUID, text: token}}

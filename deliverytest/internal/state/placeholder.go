@@ -276,7 +276,7 @@ func vocabulary(samples, other map[string]sample) map[fieldText]int {
 		for literal, o := range s {
 			text := wordsOf(literal)
 			own := []string{literal}
-			for _, token := range tokenPattern.FindAllString(text, -1) {
+			for _, token := range tokensIn(text) {
 				own = append(own, token)
 				all[fieldText{"", token}] = 1
 			}

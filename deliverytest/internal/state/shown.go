@@ -160,26 +160,3 @@ func lastingText(text string) string {
 	}
 	return b.String() + text[end:]
 }
-
-// tokenWindows returns the start and the end of each stretch of text in which a UUID, a time or a
-// date may lie. Finding those is much faster than matching a large text with a regular expression.
-func tokenWindows(text string) (windows [][2]int) {
-	const reach = 40
-	digits := 0
-	for i := range len(text) {
-		digits++
-		if text[i] < '0' || text[i] > '9' {
-			digits = 0
-		}
-		isYear := digits >= 4 && text[i-3:i-1] == "20"
-		isHyphen := text[i] == '-' && i+5 < len(text) && (text[i+5] == '-' || text[i+3] == '-')
-		switch n := len(windows); {
-		case !isYear && !isHyphen && digits < 10:
-		case n > 0 && i-reach <= windows[n-1][1]:
-			windows[n-1][1] = min(len(text), i+reach)
-		default:
-			windows = append(windows, [2]int{max(0, i-reach), min(len(text), i+reach)})
-		}
-	}
-	return windows
-}

@@ -87,14 +87,11 @@ func (h host) describe(r *http.Request, body []byte) (o op.Operation, key string
 		}
 	}
 	body = decode(r.Header, body)
-	var outer map[string]any
-	json.Unmarshal(body, &outer) // Only a JSON object can hold an idempotency key.
-	for name, value := range outer {
-		if text, ok := value.(string); ok {
-			d.inspectOuter(name, text)
-		}
-	}
-	d.walk("", string(body))
+	inBody := bodies.Of("", string(body), func() description { return describeBody(body) })
+	d.keys = append(d.keys, inBody.keys...)
+	d.secrets = append(d.secrets, inBody.secrets...)
+	d.volatile = append(d.volatile, inBody.volatile...)
+	d.isForToken = d.isForToken || inBody.isForToken
 
 	name := op.Name{Verb: r.Method, Target: h.name + strings.TrimSuffix(strings.Join(parts, "/"), "/")}
 	o = op.Operation{Kind: op.HTTPWrite, Name: name, Text: name.String(), Shape: name.String()}
@@ -107,6 +104,23 @@ func (h host) describe(r *http.Request, body []byte) (o op.Operation, key string
 	}
 	slices.Sort(d.keys)
 	return o, strings.Join(slices.Compact(d.keys), " ")
+}
+
+// bodies remembers the descriptions of large request bodies.
+var bodies state.Memo[description]
+
+// describeBody returns the idempotency keys and the secrets in the decoded body of a request.
+func describeBody(body []byte) description {
+	d := description{isSecretName: map[string]bool{}}
+	var outer map[string]any
+	json.Unmarshal(body, &outer) // Only a JSON object can hold an idempotency key.
+	for name, value := range outer {
+		if text, ok := value.(string); ok {
+			d.inspectOuter(name, text)
+		}
+	}
+	d.walk("", string(body))
+	return d
 }
 
 // A description collects the parameters, idempotency keys and secrets that are found in one HTTP
@@ -221,7 +235,7 @@ func decode(header http.Header, body []byte) []byte {
 	}
 	form := url.Values{}
 	switch kind, parameters, _ := mime.ParseMediaType(header.Get("Content-Type")); {
-	case json.Valid(body):
+	case kind == "application/json", json.Valid(body):
 	case kind == "application/x-www-form-urlencoded":
 		if parsed, err := url.ParseQuery(string(body)); err == nil {
 			form = parsed
