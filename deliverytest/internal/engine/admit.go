@@ -82,6 +82,7 @@ func (r *run) admitWork(p *Process, w *work, o op.Operation) decision {
 		return d
 	case effect.Hang != fault.NoHang:
 		if effect.Then == fault.Terminate {
+			p.Stops(true)
 			p.terminate()
 		}
 		r.trace.Operation(p.name, o.Text, effect.Remark)
@@ -117,6 +118,9 @@ func (r *run) recordProgress(p *Process, w *work, o op.Operation, effect fault.E
 	}
 	if o.IsOutgoing() || effect.GivesError() || effect.Then == fault.Kill {
 		w.hasTried = true
+	}
+	if o.IsRejection {
+		r.cluesOf(w.Message).isRejected = true
 	}
 	if o.IsOutgoing() && !w.HasPolled() && !w.began.IsZero() {
 		r.sendDelay = max(r.sendDelay, now.Sub(w.began), time.Nanosecond)

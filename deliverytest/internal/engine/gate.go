@@ -132,6 +132,9 @@ func (r *run) decidePublish(through *Process, o op.Operation) decision {
 		if response.Outcome == op.Forwarded && p.work != nil {
 			p.work.Unrouted[m.Topic] = true
 		}
+		if response.Outcome != op.Dropped {
+			r.forgetRefusals(m)
+		}
 		switch key := [2]string{m.Topic, m.ID}; {
 		case response.Outcome == op.Dropped:
 			// The publish has failed, or the broker has discarded it.
@@ -154,7 +157,7 @@ func (r *run) decidePublish(through *Process, o op.Operation) decision {
 // run.mu.
 func (r *run) decideHTTP(through *Process, o op.Operation) decision {
 	name := op.Name{Verb: o.Name.Verb, Target: o.Name.Target}.String()
-	r.learnSecrets(o.HTTP.Secrets)
+	r.learnSecrets(o.HTTP)
 	if r.Ignores(state.CallPrefix+name, "") {
 		return decision{verdict: op.Pass}
 	}
@@ -180,15 +183,11 @@ func (r *run) decideHTTP(through *Process, o op.Operation) decision {
 		if response.Remark != "" {
 			r.trace.Operation(p.name, response.Remark, "")
 		}
-		switch {
-		case response.Outcome == op.Stored:
-			row := state.RequestRow(o.HTTP.Params, o.HTTP.Body)
-			r.requests = state.AddRequest(r.requests, state.Request{
-				Name: name, Resource: o.HTTP.Resource, Row: row, Volatile: o.HTTP.Volatile,
+		if response.Outcome == op.Stored {
+			row := state.RequestRow(o.HTTP.Params, o.HTTP.Headers, o.HTTP.Body)
+			r.requests = append(r.requests, state.Request{
+				Name: name, Resource: o.HTTP.Resource, Row: row, Volatile: o.HTTP.Volatile, Issued: o.HTTP.Issued,
 			})
-		case response.Outcome == op.KeyReused && r.watch.Mode == idle.FaultFree:
-			r.giveUpLocked(judge.Misuse,
-				"two different requests of "+name+" have the same idempotency key, so the second has no effect")
 		}
 		return decision{verdict: verdict}
 	}
@@ -218,6 +217,9 @@ func (r *run) decideStatement(through *Process, o op.Operation) decision {
 		}
 		if hasFoundWork := p.Receives(request, response, time.Now()); hasFoundWork {
 			r.trace.Operation(p.name, o.Text, "")
+		}
+		if o.IsStatement() && !request.IsBackground && p.work != nil {
+			r.collectClues(p.work, o, response)
 		}
 		if o.IsDelete() && !response.HasFailed && !request.IsBackground && p.work != nil {
 			r.deleted[deletion{p.work.Message, o.Name}] += response.Rows

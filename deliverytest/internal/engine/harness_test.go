@@ -21,6 +21,7 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/judge"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/plan"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
 // The tests of this package run whole services under the engine, as a user's test does. The
@@ -186,7 +187,7 @@ func (c testCase) run() (v verdict) {
 	defer func() {
 		v.notes = append(v.notes, test.Notes()...)
 		if err := errors.Join(v.err, test.Close()); err != nil {
-			v.err = errors.New(test.Hide(err.Error()))
+			v.err = errors.New(test.Secrets.Printable(err.Error()))
 		}
 	}()
 	scenarios, notes, err := test.Explore()
@@ -200,11 +201,7 @@ func (c testCase) run() (v verdict) {
 		}}
 		test.executeAhead(scenarios)
 	}
-	var accepted []judge.Acceptance
-	for _, what := range c.accept {
-		accepted = append(accepted, judge.Acceptance{What: what, Reason: "the test knows"})
-	}
-	j := test.NewJudge(accepted, nil)
+	j := test.NewJudge(nil)
 	selected := regexp.MustCompile(c.only)
 	for _, scenario := range scenarios {
 		if !selected.MatchString(scenario.Name()) {
@@ -221,9 +218,9 @@ func (c testCase) run() (v verdict) {
 	v.notes = append(v.notes, j.Tolerated(), j.Untested())
 	for _, text := range j.Reports() {
 		if startOfReport.MatchString(text) {
-			v.failures = append(v.failures, test.Hide(text))
+			v.failures = append(v.failures, test.Secrets.Printable(text))
 		} else {
-			v.notes = append(v.notes, test.Hide(text))
+			v.notes = append(v.notes, test.Secrets.Printable(text))
 		}
 	}
 	if c.records {
@@ -235,17 +232,22 @@ func (c testCase) run() (v verdict) {
 
 func (c testCase) spec(m *fakeMachine) *Spec {
 	spec := &Spec{
-		Method:    cmp.Or(c.method, plan.Messages),
-		Database:  databaseBackend,
-		IsPartial: c.only != "" || c.faults != nil,
-		OnBuild:   func(_, _ string) {},
-		OnPlan:    func(int) {},
-		IsWord:    func(string) bool { return true },
+		Method:        cmp.Or(c.method, plan.Messages),
+		Database:      databaseBackend,
+		IsPartial:     c.only != "" || c.faults != nil,
+		OnBuild:       func(_, _ string) {},
+		Secrets:       new(state.Secrets),
+		OnPlan:        func(int) {},
+		LooksLikeWord: regexp.MustCompile(`^[a-z]+$`).MatchString,
+		IsInCode:      func(text string) bool { return strings.Contains("charges transfers links retry aa ab", text) },
 	}
 	for _, e := range events[:cmp.Or(c.messages, 1)] {
 		spec.Messages = append(spec.Messages, e.String())
 	}
 	spec.Shown = spec.Messages
+	for _, what := range c.accept {
+		spec.Accepted = append(spec.Accepted, judge.Acceptance{What: what, Reason: "the test knows"})
+	}
 	spec.Setup = func(p *Process) error {
 		client, addr := p.Attach(databaseBackend)
 		_, err := openDB(p.ctx, m, client, addr).insert("accounts", row{ID: "ann", Status: "new"})

@@ -61,10 +61,13 @@ func (prog *program) decide(p *Process, o op.Operation) (idle.Request, decision)
 			return request, d
 		}
 	}
-	if request.IsOfStart {
-		d.add(prog.holdStart(p, o)...)
-	} else {
+	switch {
+	case request.IsBackground:
 		d.add(prog.holdBackground(p, o)...)
+	case p.signalled.IsZero():
+		d.add(prog.holdStart(p, o)...)
+	case !o.IsTxControl() && o.Kind != op.HTTPResponse: // the request is a part of the program's stop
+		prog.trace.Operation(p.name, o.Text, "")
 	}
 	d.add(awaitTurn{}, cutIf(p.hasEnded))
 	return request, d
@@ -102,10 +105,14 @@ func (prog *program) holdBackground(p *Process, o op.Operation) (actions []actio
 }
 
 // workFor returns the record of what process p has done for its latest message, since the engine
-// cannot see for which message a program makes a request. workFor ends the run and returns nil if p
-// has made thousands of requests for that message, or backs off for too long to wait out an outage.
-// The caller holds run.mu.
+// cannot see for which message a program makes a request. It returns nil if p stops without having
+// had a message. workFor ends the run and returns nil if p has made thousands of requests for its
+// message, or backs off for too long to wait out an outage. The caller holds run.mu.
 func (prog *program) workFor(p *Process, o op.Operation) *work {
+	if p.StopsIdle() {
+		prog.trace.Operation(p.name, o.Text, "")
+		return nil
+	}
 	// The limit ends a retry loop that has no pause.
 	const maxOperations = 5000
 	if p.work != nil && len(p.work.Operations) >= maxOperations {
@@ -433,7 +440,8 @@ func (prog *program) checkTime(c *call, multiple time.Duration) error {
 	if prog.faults.Last().Kind.IsNoticedLate {
 		limit += prog.watch.Timeout
 	}
-	if time.Since(c.began) <= limit || time.Since(prog.watch.Progress) <= limit || prog.isPreparing {
+	if time.Since(c.began) <= limit || time.Since(prog.watch.Progress) <= limit || prog.isPreparing ||
+		prog.adoptListens(p) {
 		prog.mu.Unlock()
 		return nil
 	}
@@ -450,8 +458,11 @@ func (prog *program) checkTime(c *call, multiple time.Duration) error {
 		last = ". The last that has happened is: " + prog.trace.LastLine()
 	}
 	lacksAck := last != "" && w.Delivery != nil && w.Counts[op.Acknowledgement] == 0
+	// In a backlog, the program may have acknowledged one message and skipped another.
+	lacksAck = lacksAck || last != "" && len(w.collected) > 1 && what == p.owed && !prog.faults.HasStalled()
 	// A program that still waits for one of the test's servers is not to blame for its silence.
 	lacksAck = lacksAck && !p.IsBusy()
+	hasClue := isFirst && w != nil && prog.hasClue(w.Message)
 	prog.mu.Unlock()
 
 	limit = limit.Round(time.Second)
@@ -472,7 +483,10 @@ func (prog *program) checkTime(c *call, multiple time.Duration) error {
 		if w.Delivery.Log != "" {
 			text += ". The commit of a later message would cover it"
 		}
-		return prog.giveUp(judge.Unacknowledged, text+". If it waits longer on purpose, raise Timeout")
+		if !hasClue {
+			text += ". If it waits longer on purpose, raise Timeout"
+		}
+		return prog.giveUp(judge.Unacknowledged, text)
 	}
 	return prog.giveUp(judge.TimedOut, text+last+hint)
 }

@@ -143,7 +143,7 @@ func (r *run) learnProgram(isSecond bool) (ff faultFreeRun, err error) {
 	if err == nil {
 		err = r.awaitRelay(ff)
 	}
-	return ff, r.suggestStopAt(cmp.Or(r.err(), err))
+	return ff, r.withCause(r.suggestStopAt(cmp.Or(r.err(), err)))
 }
 
 // deliverOnce sends each message once to the program, and returns the program's requests and the
@@ -241,7 +241,8 @@ func (r *run) awaitRelay(ff faultFreeRun) error {
 	}
 	hasPublished := final.HasMessages()
 	r.locked(func() {
-		hasPoll = r.watch.HasPoll()
+		// A relay that only listens for notifications needs no poll.
+		hasPoll = r.watch.HasPoll() || r.watch.Listens > 0
 		hasPublished = hasPublished || r.hasPublishedIgnored && !r.MustPublish
 	})
 	consumes := ff.Works[0].Delivery != nil || ff.Works[len(ff.Works)-1].Delivery != nil

@@ -48,9 +48,9 @@ type run struct {
 	isShared bool
 	// servers holds the databases, brokers and stubbed HTTP APIs that the run has opened.
 	servers
-	// secrets holds the texts that must not appear in the test's output. All runs of the test share
-	// it.
-	secrets *secrets
+	// vocabulary tells the fixed words in Redis keys and URL paths from short random codes. All runs
+	// of the test share it.
+	vocabulary *vocabulary
 	// over is closed when the run must end early because of an error, such as a timeout.
 	over chan struct{}
 
@@ -104,6 +104,8 @@ type run struct {
 	// deleted has a key for each delete that has succeeded, with the number of rows or keys that it
 	// has removed.
 	deleted map[deletion]int
+	// keyConflicts lists the idempotency keys that the service has sent with different requests.
+	keyConflicts []judge.KeyConflict
 	// beforeShifts holds the differences from the right state at each moment at which the engine has
 	// let time pass to give the service another chance.
 	beforeShifts [][]state.Difference
@@ -134,6 +136,10 @@ type run struct {
 	// refused holds the local addresses that the program has dialed in vain as it started. They are
 	// an error unless the program itself listens on them later.
 	refused []sandbox.Address
+	// refusals holds the publishes that a broker has refused by itself, and has not taken since.
+	refusals []refusal
+	// clues holds what may explain the failure of a message, by the message's index.
+	clues map[int]*clues
 	// sentSecrets holds the values in the service's HTTP requests that may be secrets, such as
 	// tokens.
 	sentSecrets []string
@@ -210,8 +216,8 @@ func (t *Test) newRun(from *template) (*run, error) {
 		machine:      t.machine,
 		pool:         t.pool,
 		traffic:      &t.traffic,
-		secrets:      &t.secrets,
 		placeholders: t.placeholders,
+		vocabulary:   t.vocabulary,
 		outdated:     t.outdated,
 		isShared:     t.isShared,
 		over:         make(chan struct{}),
@@ -220,6 +226,7 @@ func (t *Test) newRun(from *template) (*run, error) {
 	r.states = map[string]*sharedState{}
 	r.deduplicated = map[[2]string]bool{}
 	r.deleted = map[deletion]int{}
+	r.clues = map[int]*clues{}
 	r.changed.L = &r.mu
 	r.watch = idle.Watch{Profile: new(idle.Profile), Faults: &r.faults}
 	r.clock = state.Clock{Epoch: t.pool.epoch, Began: time.Now()}

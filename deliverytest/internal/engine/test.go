@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 	"sync"
@@ -41,6 +42,8 @@ type Spec struct {
 	// StopAt holds patterns for the topics whose messages must not reach the service's own
 	// consumers.
 	StopAt []string
+	// Accepted holds the test's calls of Accept, which tolerate known failures.
+	Accepted []judge.Acceptance
 	// Timeout limits each call of an in-process service, and the time for which a program may make
 	// no progress. If it is 0, the limit is 30 seconds for a call and 20 seconds for a program.
 	Timeout time.Duration
@@ -50,17 +53,20 @@ type Spec struct {
 	// Database is the test's SQL server. A program that dials the server's default port, such as
 	// 5432, gets a proxy for it, even if the Start function has not asked for its address.
 	Database *op.Backend
-	// Password is a secret that is hidden in everything that the code under test prints or returns.
-	// It may be empty.
-	Password string
+	// Secrets holds the texts that the test must neither print nor record. The runs add what they see
+	// in the service's requests. The caller must pass each text of the test through
+	// [state.Secrets.Printable].
+	Secrets *state.Secrets
 	// OnBuild is called before each start of an executable under test, with the path of its binary.
 	// root is the directory of its module, if the test has compiled the binary.
 	OnBuild func(binary, root string)
 	// OnPlan is called with the number of scenarios, before the first scenario is executed.
 	OnPlan func(scenarios int)
-	// IsWord reports whether text, such as a part of a key or of a URL, is a fixed word and not the
-	// ID of an entity. The proxies ask this to keep IDs out of the names of requests.
-	IsWord func(text string) bool
+	// LooksLikeWord reports whether text, a part of a key or of a URL, has the form of a fixed word
+	// and not of an ID.
+	LooksLikeWord func(text string) bool
+	// IsInCode reports whether text, which looks like a word, occurs in the code under test.
+	IsInCode func(text string) bool
 	// MustPublish is true if an earlier execution of the test has seen the service publish. A
 	// fault-free run in which a program with a broker publishes nothing is then an error.
 	MustPublish bool
@@ -86,9 +92,8 @@ type Test struct {
 	pool *pool
 	// traffic collects the network addresses that the program has used in any run.
 	traffic traffic
-	// secrets holds the secrets that any run has seen in an HTTP request. They are hidden in all
-	// output.
-	secrets secrets
+	// vocabulary tells the fixed words in Redis keys and URL paths from short random codes.
+	vocabulary *vocabulary
 	// template holds the contents of the databases after the test's setup. Each run starts from a
 	// copy.
 	template *template
@@ -139,6 +144,7 @@ func newTest(spec *Spec, m machine, p *pool) *Test {
 		pool:        p,
 		outdated:    new(atomic.Pointer[run]),
 		otherOrders: map[string][]state.Snapshot{},
+		vocabulary:  &vocabulary{seen: map[*run]map[string]bool{}, codes: map[string]bool{}},
 	}
 	t.share = capacity / functionRuns
 	t.addedByRestart = sync.OnceValue(t.restartBetweenMessages)
@@ -170,8 +176,14 @@ const maxScenarios = 3000
 func (t *Test) planScenarios(makeFaultFreeRun func() error) (scenarios []*plan.Scenario, notes []string, err error) {
 	t.placeholders = state.NewPlaceholders(t.template.rows, strings.Join(t.Messages, "\n"))
 	t.placeholders.UniqueKeys = t.template.uniqueKeys
+	t.placeholders.IsCode = t.vocabulary.isCode
 	t.faultFreeRun = faultFreeRun{}
-	if err := makeFaultFreeRun(); err != nil {
+	if err := makeFaultFreeRun(); errors.Is(err, errRandomCodes) {
+		for _, r := range t.kept {
+			r.stopAll()
+		}
+		return t.planScenarios(makeFaultFreeRun)
+	} else if err != nil {
 		return nil, nil, err
 	}
 	t.FixedPort = t.fixedPort
@@ -185,12 +197,12 @@ func (t *Test) planScenarios(makeFaultFreeRun func() error) (scenarios []*plan.S
 	return scenarios, append(notes, t.unusedSubscriptions), nil
 }
 
-// NewJudge returns a judge for the scenarios that [Test.Explore] has returned. accepted holds the
-// test's calls of Accept, and locate finds the source line of an operation or is nil.
-func (t *Test) NewJudge(accepted []judge.Acceptance, locate func(text string) string) *judge.Judge {
+// NewJudge returns a judge for the scenarios that [Test.Explore] has returned. locate finds the
+// source line of an operation, or is nil.
+func (t *Test) NewJudge(locate func(text string) string) *judge.Judge {
 	return &judge.Judge{
 		Method:         t.Method,
-		Accepted:       accepted,
+		Accepted:       t.Accepted,
 		AcksEarly:      t.AcksEarly,
 		FaultFree:      t.FinalState().Without(t.Ignores),
 		Locate:         locate,
@@ -209,7 +221,7 @@ func (t *Test) Recorder() state.Recorder {
 		Placeholders: t.placeholders,
 		Seed:         t.template.rows,
 		Ignored:      t.Ignores,
-		Hide:         t.first.unknownSecrets().hide,
+		Secrets:      t.first.recordedSecrets(),
 	}
 }
 

@@ -98,8 +98,9 @@ type Operation struct {
 	// execution and its commit.
 	IsAtomic bool
 
-	// MayLoseTx is true for a statement that follows a write in the same transaction, on a server
-	// where a deadlock rolls back the whole transaction and other errors do not, as in MySQL.
+	// MayLoseTx is true for a statement that may wait for a row lock while its transaction holds
+	// one, on a server where a deadlock rolls back the whole transaction and other errors do not, as
+	// in MySQL.
 	MayLoseTx bool
 
 	// Lock names the expiring lock that the operation tries to take or, if Unlocks is true,
@@ -110,6 +111,10 @@ type Operation struct {
 	// Unlocks is true if the operation deletes the lock that Lock names, without checking which
 	// process holds the lock by now.
 	Unlocks bool
+
+	// IsRejection is true for an operation of the kind Ack with which a consumer finally rejects its
+	// message.
+	IsRejection bool
 
 	// Message is the message that a publish sends.
 	Message Message
@@ -139,6 +144,10 @@ type HTTPRequest struct {
 	// /charges/17?page=3, it has 17 under the key "(path).2" and 3 under "(query).page".
 	Params map[string]string
 
+	// Headers holds the headers that say what the request asks for, and for whom, by name. It lacks
+	// transport headers, such as User-Agent, and the idempotency key.
+	Headers map[string]string
+
 	// Body is the request's body, decompressed. A form has been converted to JSON.
 	Body []byte
 	// Resource is the URL that a PUT replaces or a DELETE removes. It is empty for other methods.
@@ -148,8 +157,11 @@ type HTTPRequest struct {
 	Secrets []string
 
 	// Volatile holds the secret values in the request that may differ from run to run, such as
-	// access tokens. These values are ignored when the requests of two runs are compared.
+	// access tokens. Such a value is compared only if all fault-free runs agree on it.
 	Volatile []string
+
+	// Issued holds the tokens that the stubs of the run have given out before the request.
+	Issued []string
 }
 
 // ID returns what identifies o among the requests that the service makes for one message, such as

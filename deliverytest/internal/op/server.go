@@ -135,8 +135,8 @@ type DeadLetterCounter interface {
 
 // A Diagnoser is a [Server] that may be able to explain why a client makes no progress.
 type Diagnoser interface {
-	// WhyStuck returns a hint to add to the error message about a timeout, as a sentence without
-	// the final period. It returns "" if the server has no hint.
+	// WhyStuck returns a hint to add to the error message about a timeout or a failed fault-free
+	// run, as a sentence without the final period. It returns "" if the server has no hint.
 	WhyStuck() string
 }
 
@@ -202,6 +202,13 @@ type Rebalancer interface {
 	// Rebalance starts a rebalance, which makes the process join its consumer groups again. The
 	// test sends the process no message until the process has rejoined.
 	Rebalance()
+}
+
+// A Listener is the [Client] of a database that can notify its clients, as PostgreSQL does.
+type Listener interface {
+	// Listens returns how many requests for notifications, such as LISTEN, have taken effect on the
+	// open connections of the process.
+	Listens() int
 }
 
 // A Locker is the [Client] of a store such as Redis, whose locks expire and can be deleted by any
@@ -279,6 +286,10 @@ type Host interface {
 	// IsWord reports whether a segment of a URL path or a Redis key is a fixed word, such as
 	// "orders", rather than a value that differs between entities or runs, such as an ID.
 	IsWord(text string) bool
+
+	// RefusesKey reports whether the stubbed HTTP API with the given host refuses a request, because
+	// a different request has used its idempotency key.
+	RefusesKey(api string, reuse KeyReuse) bool
 
 	// Refuse ends the run with the error message why. It is for a mistake in the test, not in the
 	// service.

@@ -14,7 +14,7 @@ import (
 
 // FileVersion is the format version of the golden files that this release writes. Files of every
 // earlier version must stay readable.
-const FileVersion = 2
+const FileVersion = 3
 
 // A GoldenFile is the final state of a fault-free run, in the form that a test stores on disk.
 // Later executions of the test compare their final state with it.
@@ -96,13 +96,14 @@ func (f *GoldenFile) Encode() []byte {
 	for _, table := range f.unchanged {
 		unchanged = append(unchanged, Quote(table))
 	}
-	return fmt.Appendf(nil, "{\n\t\"version\": %d,\n\t\"recorded\": [%q, %q, %q],\n"+
+	text := fmt.Sprintf("{\n\t\"version\": %d,\n\t\"recorded\": [%q, %q, %q],\n"+
 		"\t\"written\": %s,\n\t\"deleted\": %s,\n\t\"unchanged\": [%s]\n}\n",
 		f.Version,
 		f.recorded.Epoch.Format(time.RFC3339),
 		f.recorded.Began.Format(time.RFC3339),
 		f.recorded.Ended.Format(time.RFC3339),
 		section(false), section(true), strings.Join(unchanged, ", "))
+	return []byte(escapeControls(text))
 }
 
 // Decode parses a golden file of any supported version, however its JSON is indented. An error

@@ -18,6 +18,8 @@ type execution struct {
 	messages string
 	// ignored holds the patterns of the simulated test's Ignore list.
 	ignored []string
+	// env holds the environment variables of the simulated test.
+	env []string
 	// runs returns the final state of fault-free run 0 or 1, which begins at the time now.
 	runs func(run int, now time.Time) Snapshot
 }
@@ -29,7 +31,9 @@ func (e execution) recorder() (Recorder, Snapshot) {
 	ph := NewPlaceholders(e.seed, e.messages)
 	first := e.runs(0, e.at).At(clockAt(e.at))
 	ph.Learn([]Snapshot{first}, []Snapshot{e.runs(1, later).At(clockAt(later))})
-	return Recorder{ph, e.seed, Patterns(e.ignored), nil}, first
+	secrets := new(Secrets)
+	secrets.AddEnv(e.env)
+	return Recorder{ph, e.seed, Patterns(e.ignored), secrets}, first
 }
 
 // record returns the content of the golden file that e writes.
@@ -204,12 +208,13 @@ const version2File = `{
 `
 
 func TestStoredGoldenFiles(t *testing.T) {
-	if got := everyPlaceholder.record(); got != version2File {
+	version3File := strings.Replace(version2File, `"version": 2`, `"version": 3`, 1)
+	if got := everyPlaceholder.record(); got != version3File {
 		t.Errorf("got\n%s", got)
 	}
 	later := everyPlaceholder
 	later.at = start.AddDate(1, 2, 3)
-	for _, file := range []string{version1File, version2File} {
+	for _, file := range []string{version1File, version2File, version3File} {
 		if got := later.check(t, file); got != "" {
 			t.Errorf("got %q from\n%s", got, file)
 		}
@@ -223,7 +228,7 @@ func TestDamagedGoldenFile(t *testing.T) {
 	for file, want := range map[string]string{
 		`{"version": 1}`: `f:1: the file has the sections ["version"], but must have`,
 		`{"version": 1, "written": {}, "deleted": {}, "unchanged": [], "writen": {}}`: "f:1: the file has the sections",
-		`{"version": 3}`:                    "f:1: the file has version 3",
+		`{"version": 4}`:                    "f:1: the file has version 4",
 		"{\"version\": 1,\n\"written\": 5}": "f:2: unexpected number",
 		"\n<<<<<<<":                         "f:2: invalid character",
 	} {

@@ -60,6 +60,10 @@ type Entry struct {
 	// IsRemoved is true for a table row that existed at the start of the run and no longer exists.
 	// An update shows as one removed row and one added row.
 	IsRemoved bool
+	// Resource is the URL that an HTTP call such as a PUT replaces, without its tokens and
+	// signatures. Of several calls for one resource, only the last counts. It is empty for any other
+	// entry.
+	Resource string
 	// Clock says when the run that produced this row or message began, and when the row or message
 	// was read.
 	Clock Clock
@@ -236,6 +240,23 @@ func (r Row) add(name string, value json.RawMessage, form rowForm) {
 	}
 }
 
+// WithEncodings returns row, a JSON object with the columns of a table row, with a further field
+// such as "payload.(encoding)" for each of the given JSON columns that holds a document in a string.
+// Without that field, JSON that is encoded twice would look like a document in a column of text.
+func WithEncodings(row string, jsonColumns []string) string {
+	if len(jsonColumns) == 0 || !strings.Contains(row, `"{`) && !strings.Contains(row, `"[`) {
+		return row
+	}
+	var columns map[string]json.RawMessage
+	json.Unmarshal([]byte(row), &columns) // A row that is no object has no columns.
+	for _, name := range jsonColumns {
+		if literal := string(columns[name]); strings.HasPrefix(literal, `"`) && isDocument(unquote(literal)) {
+			row = strings.TrimSuffix(row, "}") + ", " + Quote(name+"."+encodingField) + `: "string"}`
+		}
+	}
+	return row
+}
+
 // partsIn returns the values in a JSON object or array, and a function that gives the key or index
 // of the i-th value. The values of an object are sorted by key. For any other JSON, it returns nil.
 func partsIn(value json.RawMessage) (names func(int) string, parts []json.RawMessage) {
@@ -312,13 +333,30 @@ func isBlank(literal string) bool {
 func (r Row) String() string {
 	var fields, headers []string
 	for _, name := range sortedKeys(r) {
-		if text := Quote(name) + ": " + r[name]; strings.HasPrefix(name, headerPrefix) {
+		if text := Quote(name) + ": " + r[name]; isOptional(name) {
 			headers = append(headers, text)
 		} else {
 			fields = append(fields, text)
 		}
 	}
 	return "{" + strings.Join(append(fields, headers...), ", ") + "}"
+}
+
+// Changed returns the sorted names of the fields whose values differ between r and other, or nil
+// if there are none. It does not compare headers and the checksums of secrets.
+func (r Row) Changed(other Row) (names []string) {
+	if maps.Equal(r, other) {
+		return nil
+	}
+	r, other = r.unfolded(), other.unfolded()
+	both := maps.Clone(r)
+	maps.Copy(both, other)
+	for _, name := range sortedKeys(both) {
+		if r[name] != other[name] && !isOptional(name) {
+			names = append(names, name)
+		}
+	}
+	return names
 }
 
 // At returns a copy of snap in which each row and message is marked with c, the start and end times
