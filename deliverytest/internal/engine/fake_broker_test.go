@@ -9,6 +9,7 @@ import (
 	"maps"
 	"net"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
@@ -26,6 +27,8 @@ type brokerConfig struct {
 	isExchange bool
 	// refusals is how many publishes the broker refuses before it takes one.
 	refusals int
+	// trailer follows the JSON in the body of each message of the test.
+	trailer string
 	// risk is the risk of each publish.
 	risk op.Risk
 }
@@ -165,7 +168,7 @@ func (x *brokerProxy) OwnTopics() (topics []string) {
 
 // delivery returns how the test sends e to the topic "events".
 func (x *brokerProxy) delivery(e event) op.Delivery {
-	d := op.Delivery{Topic: "events", Body: e.String()}
+	d := op.Delivery{Topic: "events", Body: e.String() + x.trailer}
 	if x.isLog {
 		d.Log = d.Topic
 	}
@@ -284,7 +287,7 @@ func (s *subscription) next(ctx context.Context) (received, bool) {
 				m.holder = s
 				m.deliveries++
 				r := received{message: m, from: s}
-				r.err = json.Unmarshal([]byte(m.body), &r.event)
+				r.err = json.NewDecoder(strings.NewReader(m.body)).Decode(&r.event)
 				return r, true
 			}
 		}

@@ -148,3 +148,26 @@ func TestHeadersAndTokens(t *testing.T) {
 		},
 	})
 }
+
+func TestBinaryMessageInTrace(t *testing.T) {
+	// The consumer acknowledges after an error, so that a scenario with a backlog fails.
+	losing := func(trailer string) service {
+		s := consumer(settleAfter(time.Second, func(a *app, e event) error {
+			credit(a, e)
+			return nil
+		}))
+		s.broker = &brokerConfig{trailer: trailer}
+		return s
+	}
+	fails := []string{"failure: accounts.cents too low + missing inbox"}
+	runCases(t, []testCase{
+		{
+			name: "a control character", service: losing("\x00"), messages: 2, only: "backlog/failure", fails: fails,
+			says: `waits in the broker: \{[^\n]*\}\\u0000`, omits: `\x00`,
+		},
+		{
+			name: "raw bytes", service: losing("\xff\x00"), messages: 2, only: "backlog/failure", fails: fails,
+			says: `waits in the broker: <\d+ bytes, sha256 \w+>`, omits: `\x00`,
+		},
+	})
+}
