@@ -61,6 +61,9 @@ func (p *Process) Cleanup(f func()) { p.process.Cleanup(f) }
 // faults into the relay's operations too, and lets the relays of two replicas race. If rows are
 // left unhandled after a fault, the test shifts the stored timestamps back by an hour, so that
 // leases and backoffs expire.
+//
+// Do not start the relay's loop, not even with a timeout. If the function for one round is not
+// exported, write the test in the relay's package, or export the function in a file export_test.go.
 func (p *Process) Relay(round func(ctx context.Context) error) { p.process.Relay(round) }
 
 // Publish simulates publishing body to topic: it adds the message to the final state of the run.
@@ -100,15 +103,66 @@ func (p *Process) Step(name string, call func() error) error {
 // that URL to the code under test. A program can keep its real URL, because its HTTP and HTTPS
 // requests to host are redirected to the stub.
 //
-// Each request is an operation, which the test can fail with the status 503 or 429. If the request
-// writes, as a POST does, its response is a second operation, which the test can drop. The path,
-// query, body and stable headers of a write join the final state if handler reports a success. A
-// request that repeats an idempotency key gets the response to the first request with that key, and
-// has no effect. If its path or its fields differ from that request's, it gets the status 422. Of
-// several PUT or DELETE requests to one URL, only the last request counts.
-//
 // Each new process calls Start and so gets a new handler. If the handler has data that must survive
 // a crash of the service, keep the data in a [State].
+//
+// Each request is an operation, with a name such as "POST api.pay.example/orders/ID/refunds". The
+// test can fail the request with the status 503 or 429. If the request writes, as a POST does, its
+// response is a second operation, which the test can drop.
+//
+// A stub speaks only HTTP/1, and handles one request on each connection. For gRPC or WebSockets,
+// use [Program.Routes].
+//
+// # Requests in the final state
+//
+// If handler reports a success, the request's path, query, body and headers join the final state.
+// Their name there is "call:" followed by the name of the operation. The order of requests is not
+// compared. These requests are exceptions:
+//
+//   - GET, HEAD and OPTIONS requests never count. Nor does an OAuth request with a grant_type.
+//   - Requests with the same idempotency key count once.
+//   - Of several PUT or DELETE requests to one URL, only the last request counts.
+//   - A request that a program makes as it starts or stops does not count, and gets no faults.
+//
+// A request after SIGTERM still counts if the program also makes that request for a message. It
+// also counts if the program does not make that request when it is stopped while idle. Rows and
+// publishes always count, even while a program starts or stops.
+//
+// # Headers and tokens
+//
+// A header, token or signature is compared only if all fault-free runs agree on its value. If they
+// agree on a token in the query, URLs with different tokens count as different URLs. All tokens and
+// cookies that a stub has issued count as equal, so the service may renew them.
+//
+// Idempotency keys and transport headers are never compared. Transport headers include User-Agent,
+// Content-Type, trace IDs, request IDs and counts of retries. A second request that differs from
+// the first only in its headers or tokens is a duplicate.
+//
+// # Idempotency keys
+//
+// If a request repeats the idempotency key of a successful request, the stub returns the first
+// response and does not call handler. Each of these values is an idempotency key:
+//
+//   - a header, a query parameter or a top-level field of the body with a name like
+//     Idempotency-Key;
+//   - the header PayPal-Request-Id, Repeatability-Request-ID, Webhook-Id or Svix-Id;
+//   - the source and the ID of a CloudEvent.
+//
+// A key belongs to the whole host. If the key comes again with another method, path or field, the
+// stub responds with the status 422. Tokens and signatures may differ. In the fault-free run, such
+// a conflict fails the test.
+//
+// If the real API keeps separate keys for each path, allow that with [Service.Accept]:
+//
+//	s.Accept("one key for several paths of pay.example", "the API scopes its keys by path")
+//
+// If the real API does not compare some field, such as the time of sending, list that field in
+// [Service.Ignore]:
+//
+//	Ignore: []string{"call:POST pay.example/charges.sent_at"},
+//
+// The test may miss a key or a field that is built from the current time, because the retry can
+// come within the same second.
 func (p *Process) Serve(host string, handler http.Handler) (url string) {
 	address, err := sandbox.Parse(host)
 	if err != nil || address.IsPath() || handler == nil {
@@ -181,14 +235,23 @@ type Program struct {
 	// The value is the address to connect to instead: HOST:PORT, a URL that contains a host and a
 	// port, or "" to simulate a server that is down. A Unix socket cannot be redirected; to allow
 	// one, map its path to the same path.
+	//
+	// To let the program connect to a real server on a default port of your machine, route that
+	// address to itself, as in "localhost:6379": "localhost:6379".
 	Routes map[string]string
 	// BuildFlags holds extra flags for the go build command that builds the program, such as
 	// "-tags=kafka".
+	//
+	// The build inherits the environment variable GOFLAGS. It does not inherit the flags of go
+	// test, such as those for the race detector and for coverage.
 	BuildFlags []string
 	// Open allows a program that network isolation cannot cover: a prebuilt binary as Path, or a
 	// program with C code, such as the client confluent-kafka-go. The binary or the C code can then
 	// connect to any host, including real servers. If the test builds the program, the program's Go
 	// code stays isolated.
+	//
+	// A prebuilt binary cannot use Routes, and needs a [Process.FreePort] for each port on which it
+	// listens.
 	Open bool
 }
 
@@ -201,27 +264,61 @@ type Program struct {
 // database. If the program creates its own tables, Start can insert the initial rows after Run has
 // returned.
 //
-// The program runs under network isolation. It can connect only to:
-//
-//   - the database, the brokers, the Redis server and the stubbed HTTP APIs of p;
-//   - the addresses in [Program.Routes];
-//   - the loopback addresses that appear in [Program.Env] or [Program.Args], apart from the default
-//     ports of the supported servers.
-//
-// A connection to the default port of one of the test's servers, such as 5432 or 9092, is
-// redirected to that server. For a broker or Redis, Start must first have asked for the server's
-// address or Sender. A redirected connection to the database may use TLS.
-//
-// That rule also holds for a loopback address in Env or Args. With NATS_URL=nats://localhost:4222,
-// the program connects to the test's broker, or is refused if Start has not asked for one. Only
-// [Program.Routes] can lead such a port to a server on your machine.
-//
-// Connections to well-known telemetry services are refused without failing the test. Any other
-// connection is refused and fails the test.
-//
 // The [Handler] that Start returns gives the program its work: it is the Sender of a broker, or it
 // makes an HTTP request. The test then waits until each message is acknowledged and each relay has
-// found nothing to do. If the relay is a separate command, call Run once more to start it.
+// found nothing to do.
+//
+// # Network isolation
+//
+// The test builds the program with a hook in the packages net and crypto/x509. The hook sees each
+// connection by TCP, UDP or a Unix socket. The first of these rules that fits the address decides
+// what happens:
+//
+//  1. An address that is a key of [Program.Routes], including its port, follows that route.
+//  2. A host that is stubbed with [Process.Serve] leads to the stub. An address that the test has
+//     given out, or a port of the program itself, leads to that server.
+//  3. A host that is a key of Routes without a port follows that route.
+//  4. The default port of a supported server, on any host, leads to the test's own server. These
+//     ports are 5432, 3306, 6379, 9092, 5672 and 4222. If the test has no such server, the
+//     connection is refused and the test fails.
+//  5. A loopback address or the path of a socket that appears in [Program.Env] or [Program.Args]
+//     leads to that address on your machine. So does a loopback port that is the value of a
+//     variable or flag with a name like PORT.
+//  6. The usual ports and hosts of telemetry, such as OpenTelemetry, Jaeger, StatsD, Sentry and
+//     syslog, are refused without failing the test. Only go test -v shows these connections.
+//  7. Any other connection is refused before a byte is sent, and fails the test.
+//
+// For example, with NATS_URL=nats://localhost:4222 in Env, the program connects to the test's
+// broker, and not to a broker on your machine. The test has a broker or Redis only if Start has
+// asked for that server's address or Sender. A redirected connection to the database may use TLS,
+// any user and any database name.
+//
+// The program sends no DNS queries. It can look up the address of a host, but no other kind of DNS
+// record. Each port on which the program listens is replaced by a free port on the loopback
+// interface.
+//
+// # Relays
+//
+// If the relay is a separate command, call Run once more to start it. The two commands then crash
+// together. To test only a relay, let the Handler insert a row into the outbox through
+// [Process.URL].
+//
+// If a relay is woken by notifications and polls only rarely, set its polling interval to about a
+// second. If a program only listens for PostgreSQL's notifications, and has no port, subscription
+// or poll, Run waits for the whole [Service.Timeout] before it returns. Lower the Timeout for such
+// a program.
+//
+// # Builds and child processes
+//
+// If a go.work file lists the program's module, the program is built in that workspace. That also
+// holds if the test's module is not listed there, and runs with GOWORK=off.
+//
+// The cache of go test notices a change to any file in the test's module, the program's module or
+// [Program.Dir], and to any migration. It does not look into vendor, node_modules or nested
+// modules.
+//
+// The program's child processes end with the program. On Unix, a child that starts its own process
+// group, as with setsid, outlives the test.
 func (p *Process) Run(program Program) error {
 	addSecretsOfProgram(p.secrets, program)
 	return p.process.Run(engine.Command(program))

@@ -24,6 +24,10 @@ import (
 // returns. When the test simulates a crash, ctx is cancelled and every further operation fails.
 //
 // In an end-to-end test, the Handler only passes the message to the program; see [Process.Run].
+//
+// In an in-process test, an operation that comes after the Handler has returned fails the test, if
+// the test is still running by then. A Handler that calls log.Fatal or os.Exit ends the whole test
+// binary.
 type Handler[M any] func(ctx context.Context, message M) error
 
 // A Database selects the kind of SQL server that a test runs on. For example, set
@@ -68,12 +72,23 @@ type Service[M any] struct {
 	//	state:cache               a State
 	//	redis:cache:*             some keys
 	//	call:POST pay.example/*   some HTTP requests
+	//
+	// A pattern also covers the fields that are nested in what it matches. In the name of a table,
+	// a Redis key or an HTTP request, a star also matches slashes. A field of an HTTP request is
+	// written after its path, as in "call:POST pay.example/charges.sent_at".
+	//
+	// An ignored HTTP request gets no faults. So list a request here if the service may send it at
+	// any time, as it does a heartbeat or a long poll.
 	Ignore []string
 
 	// DeadLetters lists where the service keeps the messages that it gives up on. Each entry is the
 	// name of a table, or "publish:" followed by a topic. If a message ends up there, the test
 	// delivers it again after the fault has ended, as an operator would. The service must then
 	// handle the message.
+	//
+	// After a fault in a relay, one of the relay's messages may be missing for each dead letter. A
+	// retry topic whose messages come back by themselves belongs in Ignore instead. Messages that
+	// RabbitMQ itself moves to a dead-letter queue need no entry.
 	DeadLetters []string
 
 	// StopAt lists topics whose published messages the test withholds from the program's own
@@ -94,11 +109,35 @@ type Service[M any] struct {
 	// In an end-to-end test, Timeout limits how long the program may make no progress, and the
 	// default is 20 seconds. If the program's data or published messages differ from the expected
 	// final state, the test reports the difference after a quarter of Timeout without progress.
+	//
+	// A program that is still starting gets three times Timeout. After a cut connection or a
+	// rebalance, a program gets twice Timeout.
+	//
+	// A program may stop making progress after an ambiguous failure, a cut connection, a rebalance
+	// or a malformed message. The report calls that result "stall", and uses the same name for a
+	// publisher that never reconnects. The result "unreached step" means that the program never
+	// made the operation at which the fault was to be injected.
 	Timeout time.Duration
 
 	// Attempts is the number of times that an operation, such as a statement or a publish, fails in
 	// a simulated outage, before its server works again. The default is 12, which outlasts the
 	// usual limit of ten attempts. The test waits out each backoff that the service keeps in memory.
+	//
+	// If one backoff of a program exceeds three times Timeout, the test stops and suggests a lower
+	// value for Attempts. With its default settings, the relay that deliverylint generates needs
+	// about 90 seconds for 12 attempts.
+	//
+	// A database outage first ends the session that made the operation. It also ends the sessions
+	// that listen for notifications or hold an advisory lock.
+	//
+	// In an in-process test, an outage continues into the next delivery only if the handler has
+	// stored something on another server, such as a count of attempts.
+	//
+	// A consumer may requeue its message while the broker limits the number of deliveries. If that
+	// limit is at most 100, the outage also lasts until the consumer's pauses add up to 10 seconds.
+	// No pause counts for more than a later pause, so the test underestimates a backoff with
+	// jitter. If the pauses reach 10 seconds, the test repeats the scenario while no other scenario
+	// runs. An overloaded machine can still make pauses seem long enough.
 	Attempts int
 
 	// accepted holds the known failures that calls of Accept have told the test to tolerate.
@@ -197,6 +236,40 @@ func (s Service[M]) Late(t *testing.T, messages ...M) {
 //	s.Accept("race", "the partition key keeps these messages apart")
 //	s.Accept("ignored errors", "the loop only logs them, and these messages are hints")
 //	s.Accept("crash at COMMIT", "any wrong result of that crash is known")
+//
+// The first argument "crash at COMMIT" accepts a whole scenario. So do "race", which covers each
+// race between two messages, and "ignored errors", which covers each acknowledgement after an
+// error. These forms also hide any new bug in those scenarios.
+//
+// "copies of TOPIC" covers duplicates after every fault, but a second message with a new ID still
+// fails the test. For an HTTP request, write "copies of POST HOST/PATH".
+//
+// # Grammar
+//
+// An argument that names faults and wrong results has this form:
+//
+//	what   = [ "sometimes " ] clause { "; " clause }
+//	clause = fault { ", " fault } ": " set { ", " set }
+//	set    = result { " + " result }
+//
+// This example has two clauses:
+//
+//	fault: missing publish:orders.placed, missing audit; race: stock.count too low
+//
+// A result without a direction, such as "stock.count", covers both "too high" and "too low". After
+// the name "fault", a half-done request can be named by what it lacks, as in the example. The test
+// prints the name "redelivery" if a plain duplicate has the same wrong results as the other faults.
+// It prints no call of Accept for a timeout.
+//
+// # Failures that depend on chance
+//
+// The test runs each reported scenario three times, and prints "sometimes" unless the scenario
+// fails each time. A frequent failure can come in all three runs by chance. If the test later
+// reports your call of Accept as unneeded in some runs, add "sometimes" yourself.
+//
+// "sometimes order of publish:TOPIC" allows two messages about one entity to change places after
+// any fault. "sometimes rare exit" allows a program that exits by itself before any fault, but does
+// not exit when the scenario is run again.
 func (s Service[M]) Accept(what, reason string) Service[M] {
 	_, file, line, _ := runtime.Caller(1)
 	at := fmt.Sprintf("%s:%d", filepath.Base(file), line)

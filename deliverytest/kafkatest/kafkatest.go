@@ -16,7 +16,13 @@
 // The final state shows a published message with its topic, key, headers and body. A header with a
 // name such as id, message-id or event_id is shown as the message's ID.
 //
-// TLS, SASL, transactions and the consumer protocol of KIP-848 are not supported.
+// The Writer of kafka-go refuses an unknown topic by itself, without asking the broker. The test
+// sees that error only if the service returns or prints it.
+//
+// A simulated restart of the broker gives clients no notice, as after kill -9.
+//
+// TLS, SASL, transactions and the consumer protocol of KIP-848 are not supported. A client that
+// uses them ends the test with an error.
 package kafkatest
 
 import (

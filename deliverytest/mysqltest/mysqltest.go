@@ -15,9 +15,25 @@
 //
 //	USER:PASSWORD@tcp(127.0.0.1:PORT)/NAME?parseTime=true
 //
+// The connection pool that Setup gets accepts several statements in one call.
+//
+// # Statements
+//
 // A service has one database. Any name that the service uses in CREATE DATABASE, in USE or when it
-// connects stands for the database of the run. Statements about users and privileges do nothing,
-// and statements that would change the whole server get an error.
+// connects stands for the database of the run. The test does not replace that name inside a string.
+//
+// Statements about users and privileges do nothing. Statements that would affect another database
+// or the whole server get an error, but the test cannot check a statement that PREPARE runs. XA
+// transactions and MariaDB's sequences get an error too. Scheduled events that Setup creates are
+// not copied to the database of a run.
+//
+// # Faults
+//
+// A failed statement leaves its transaction open, as it does in MySQL itself. Once a transaction
+// has locked rows, each further write, CALL or locking read that could wait also gets the fault
+// "deadlock". That fault returns the error 1213, and rolls back the transaction.
+//
+// # The server
 //
 // If DELIVERYTEST_MYSQL holds a DSN, the tests use that server. The user in the DSN needs these
 // privileges:
@@ -25,7 +41,13 @@
 //	GRANT ALL ON `deliverytest\_%`.* TO USER;
 //	GRANT PROCESS ON *.* TO USER; -- to see which session waits for a lock
 //
-// Otherwise each test binary starts a temporary server with the installed mysqld or mariadbd.
+// The server must not require TLS. No other client should poll information_schema.innodb_trx there,
+// or a race can time out.
+//
+// If the variable is not set, each test binary starts a temporary server with the installed mysqld
+// or mariadbd. That does not work on Windows. The temporary server uses utf8mb4 and UTC, and knows
+// the named time zones of your machine. It keeps no binary log, so it also accepts a stored
+// function that is not DETERMINISTIC.
 //
 // [deliverytest]: https://pkg.go.dev/github.com/deliverylint/deliverylint/deliverytest
 package mysqltest

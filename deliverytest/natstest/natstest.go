@@ -18,6 +18,29 @@
 // message-id or event_id. A write to a key-value bucket can get a fault, and the contents of each
 // bucket are a part of the final state, under the name $KV.BUCKET.
 //
+// To leave a bucket out of the comparison, list "state:$KV.BUCKET" in the field Ignore of the
+// Service.
+//
+// # Faults and timing
+//
+// In an ambiguous failure, the server confirms a publish only after 8 seconds, and the connection
+// stays open. A client with the default timeout of 5 seconds gets an error. The test can miss a
+// publisher that waits longer than 5 seconds and then takes its timeout for a success.
+//
+// The test does not wait for a consumer's AckWait or for the delay of a negative acknowledgement.
+// JetStream then drops a second publish with the same Nats-Msg-Id only if the stream's duplicate
+// window is longer than the skipped wait. The test does not compare a lease in the database with
+// the duplicate window.
+//
+// A simulated restart of the server gives clients no notice, as after kill -9. The restart loses
+// each stream that the program has created with memory storage and one replica.
+//
+// # Limits
+//
+// For a subject in the field StopAt of the Service, a request that no stream stores still reaches
+// its subscriber. A publish to such a subject must not have a header that starts with
+// Nats-Expected-Last-.
+//
 // TLS is not supported.
 package natstest
 

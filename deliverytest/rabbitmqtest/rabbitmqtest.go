@@ -17,6 +17,7 @@
 // Each run has its own queues and exchanges. On the broker their names start with "deliverytest_",
 // but the service does not see that prefix. The broker's user needs no permission for other names.
 // The queues and exchanges are deleted after the run, or expire a minute after a test was killed.
+// Only an empty exchange that the killed test was just declaring can stay behind.
 //
 // If an exchange belongs to another service, declare it with [Exchange]. Declare the queue of another
 // service in Start, with a client that connects to [URL].
@@ -26,7 +27,12 @@
 // correlation-id, reply-to and content-type. The message's ID is the property message-id, or else a
 // header with a name such as id, message-id or event_id.
 //
-// TLS, transactions, stream queues, basic.get and direct reply-to are not supported.
+// A simulated restart of the broker gives clients no notice, as after kill -9. All queues survive
+// the restart, whether or not they are durable. The broker's policies do not apply to the test's
+// queues, so set a dead-letter exchange in the arguments of the queue.
+//
+// TLS, transactions, stream queues, basic.get and direct reply-to are not supported. A client that
+// uses them ends the test with an error.
 package rabbitmqtest
 
 import (

@@ -11,23 +11,60 @@
 // Each run has its own server. The server's program is redis-server or valkey-server from PATH, or
 // the binary that the environment variable DELIVERYTEST_REDIS_SERVER names.
 //
+// # Operations and key patterns
+//
 // Each command, Lua script and transaction is one operation, a point at which a fault can be
 // injected. The operation's name contains the key pattern of its first key, as in "SET
 // lock:order:*". In a key pattern, a star replaces each part of the key that is not a fixed word,
 // such as an ID. For a key outside database 0, the pattern ends with the number of the database, as
 // in "lock:order:*@2".
 //
+// Each command in a pipeline is an operation of its own. A part of a key with up to six letters
+// counts as a fixed word only if both fault-free runs have it. So a short random code does not get
+// into a key pattern.
+//
+// # The final state
+//
 // The final state has a table for each key pattern, such as "redis:lock:order:*", with a row for each
 // key. To leave out a cache or a counter, list its table in Ignore, as in "redis:cache:*". An expired
 // key stays in the final state until the key is written or deleted, so that the final state does not
 // depend on timing.
 //
+// The table shows whether a key expires, but not when. The test can miss a key that lives for only
+// milliseconds in three cases: on Redis 7.0 or older, under WATCH, and in a script that does not
+// declare the key.
+//
+// go-redis repeats a command whose response is lost, so a plain INCR can count twice after a fault.
+// If the exact count does not matter, list the counter in Ignore.
+//
+// If the service deletes a key that does not exist, the final state cannot show whether a fault
+// loses that delete. The test then reports that it "cannot tell". Create the key with [Seed].
+//
+// Each run restores all seeded keys, and the test reads the whole value of each key that a command
+// writes. So many seeded keys or large values make a test slow.
+//
+// # Locks and expiry
+//
 // If the service cannot handle a message after a fault, the test makes the keys that block the
 // service expire, unless they have more than an hour left. So the lock of a crashed process ends,
 // but a deduplication key that lasts for a day does not.
 //
-// Using Redis as a broker is not supported. That includes blocking reads, consumers of streams,
-// subscriptions and asynq.
+// A fault may leave a lock behind. The test cannot tell a harmless lock from a key that blocks a
+// customer for a week, so it reports the key. If the key is harmless, list it in Ignore, as in
+// "redis:lock:*".
+//
+// If the service takes a lock with SET NX and releases it with a plain DEL, each race under that
+// lock also runs with the fault "expired lock". The test assumes that any script which releases a
+// lock checks the lock's owner.
+//
+// # Limits
+//
+// WAIT succeeds without any effect. The cluster client of go-redis sees a cluster with one node.
+// PUBLISH counts as a publish.
+//
+// Sentinel is not supported. Nor is using Redis as a broker, which includes blocking reads,
+// consumers of streams, subscriptions and asynq. A client that uses these features ends the test
+// with an error.
 package redistest
 
 import (
