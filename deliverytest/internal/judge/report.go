@@ -34,8 +34,8 @@ func (j *Judge) Reports() (texts []string) {
 	}
 	if ignorable != nil {
 		slices.Sort(patterns)
-		texts = append(texts, fmt.Sprintf("If a wrong value in these does no harm, as in a count of attempts, add to Ignore: %s\n"+
-			"That line ends %s below.", strings.Join(patterns, ", "), count(len(ignorable), "failure")))
+		texts = append(texts, fmt.Sprintf("If this data does not matter, like a count of attempts, add to Ignore: %s\n"+
+			"That line removes %s from the list below.", strings.Join(patterns, ", "), count(len(ignorable), "failure")))
 	}
 	groups = append(bugs, ignorable...)
 	for i, g := range groups {
