@@ -199,6 +199,53 @@ func (rec Recorder) eachSeedUUID(f func(id, table, field string, row int)) {
 // Diff returns the differences between the golden file f and the final state snap. It leaves out
 // tables, columns and message headers that did not exist when f was written.
 func (rec Recorder) Diff(f *GoldenFile, snap Snapshot) []Difference {
+	differences := rec.diff(f, snap)
+	if len(differences) == 0 {
+		return nil
+	}
+	// f may come from a machine with other secrets, such as a password in a .env file that is also
+	// the name of a table. A text is hidden here too if that brings snap closer to f.
+	for _, text := range hiddenInNames(f.entries, rec.Secrets.hideAll(snap.unfolded())) {
+		other := rec
+		other.Secrets = rec.Secrets.plus(text)
+		if fewer := other.diff(f, snap); len(fewer) < len(differences) {
+			rec, differences = other, fewer
+		}
+	}
+	return differences
+}
+
+// hiddenInNames returns the sorted texts that, in place of [Hidden], turn a name of a source or field
+// that only stored has into a name that only got has.
+func hiddenInNames(stored, got Snapshot) []string {
+	namesOf := func(snap Snapshot) (names map[string]bool) {
+		for _, e := range snap {
+			names = with(names, e.Source)
+			for field := range e.Row {
+				names = with(names, field)
+			}
+		}
+		return names
+	}
+	storedNames, gotNames := namesOf(stored), namesOf(got)
+	var texts map[string]bool
+	for hidden := range storedNames {
+		start, count := strings.Index(hidden, Hidden), strings.Count(hidden, Hidden)
+		if count == 0 || gotNames[hidden] {
+			continue
+		}
+		for name := range gotNames {
+			end := start + len(Hidden) + (len(name)-len(hidden))/count
+			if !storedNames[name] && start < end && end <= len(name) && strings.ReplaceAll(hidden, Hidden, name[start:end]) == name {
+				texts = with(texts, name[start:end])
+			}
+		}
+	}
+	return sortedKeys(texts)
+}
+
+// diff is [Recorder.Diff] for a file that hides no other names than rec.Secrets does.
+func (rec Recorder) diff(f *GoldenFile, snap Snapshot) []Difference {
 	unknown := rec.unknownBeforeVersion3(f)
 	want := rec.Secrets.hideAll(f.entries.Without(rec.Ignored, unknown))
 	if len(snap) == 0 {

@@ -77,6 +77,18 @@ func (s *Secrets) WithoutGuesses() *Secrets {
 	return certain
 }
 
+// plus returns a new set with the secrets of s, and with text as a further guess.
+func (s *Secrets) plus(text string) *Secrets {
+	more := s.WithoutGuesses()
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	for guess := range s.guessed {
+		more.Guess(guess)
+	}
+	more.Guess(text)
+	return more
+}
+
 // with adds text to a set, which may be nil, and returns the set.
 func with(set map[string]bool, text string) map[string]bool {
 	if set == nil {

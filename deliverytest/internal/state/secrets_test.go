@@ -119,6 +119,25 @@ func TestGoldenFileHasNoSecret(t *testing.T) {
 	}
 }
 
+// TestGoldenFileOnAnotherMachine records with a password that is also a part of several names, and
+// compares without that password, as CI does without the developer's .env file.
+func TestGoldenFileOnAnotherMachine(t *testing.T) {
+	with := func(env []string, count int, more ...string) execution {
+		return execution{at: time.Now(), env: env, runs: constant(append(more,
+			fmt.Sprintf(`inventory {"id": 1, "count": %d}`, count), `publish:inventory.reserved {"inventory_id": 1}`)...)}
+	}
+	file := with([]string{"DB=postgres://inventory:inventory@db/shop"}, 1).record()
+	if got := with(nil, 1).check(t, file); got != "" {
+		t.Errorf("without the password, %s differs", got)
+	}
+	if got := with(nil, 1, `processed_events {"id": "e1"}`).check(t, file); got != "" {
+		t.Errorf("with a new table, %s differs", got)
+	}
+	if got := with(nil, 2).check(t, file); got != "xxxxx.count" {
+		t.Errorf("with another count, got the differences %q", got)
+	}
+}
+
 func TestGoldenFileHasNoLargeValue(t *testing.T) {
 	filler := strings.Repeat("some words ", 4000)
 	items := `[` + strings.Repeat(`{"sku": "tea"}, `, 2000) + `{}]`
