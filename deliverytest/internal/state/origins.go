@@ -28,6 +28,11 @@ var (
 	// wholeDSN matches a setting that consists of a MySQL DSN, whose password may have any
 	// characters. Its group is the password.
 	wholeDSN = regexp.MustCompile(`^(?:mysql://)?[\w.-]*:(.+)@(?:\w+\(.*\))?/[\w-]*(?:\?.*)?$`)
+	// keywordPassword matches the password in a connection string of PostgreSQL, such as "host=db
+	// password='a b'". Its groups are the password in quotes and without quotes.
+	keywordPassword = regexp.MustCompile(`(?:^|\s)(?:ssl)?password=(?:'((?:\\.|[^'\\])*)'|(\S+))`)
+	// loneUser matches the start of a URL that has a user but no password. Its group is the user.
+	loneUser = regexp.MustCompile(`://([^\s/:@"]+)@`)
 	// withScheme matches the value of a header such as Authorization. Its groups are the scheme and
 	// the credentials.
 	withScheme = regexp.MustCompile(`^((?i:bearer|basic|token|bot|o?auth|(?:api-?)?key)) +(\S+)$`)
@@ -51,6 +56,16 @@ func (s *Secrets) AddSetting(name, value string) {
 		}
 	})
 	s.addPasswords(value)
+	for _, m := range keywordPassword.FindAllStringSubmatch(value, -1) {
+		s.Add(m[1] + m[2])
+		s.Add(strings.NewReplacer(`\'`, `'`, `\\`, `\`).Replace(m[1] + m[2]))
+	}
+	// NATS and Sentry take their token in place of the user, which then looks random.
+	for _, m := range loneUser.FindAllStringSubmatch(value, -1) {
+		if words.RandomValue.MatchString(m[1]) {
+			s.Add(m[1])
+		}
+	}
 }
 
 // addPasswords adds the password of each address in text.
