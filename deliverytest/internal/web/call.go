@@ -62,6 +62,7 @@ func (h host) describe(r *http.Request, body []byte) (o op.Operation, key string
 		value := strings.Join(values, ", ")
 		if value != "" && !words.TransportHeader.MatchString(name) && !words.IdempotencyKey.MatchString(name) {
 			headers[name] = value
+			d.inspectHeader(value)
 		}
 	}
 	if user, password, ok := r.BasicAuth(); ok {
@@ -176,6 +177,19 @@ func (d *description) inspect(name, value string) {
 	d.secrets = append(d.secrets, value)
 	if isVolatile || len(value) < state.ShortestSecret && !number.MatchString(value) {
 		d.volatile = append(d.volatile, value)
+	}
+}
+
+// inspectHeader records each word in the value of a compared header that has a random code in it.
+// Like a part of the URL, such a word may be a secret whatever its name.
+func (d *description) inspectHeader(value string) {
+	isCode := func(piece string) bool {
+		return words.RandomValue.MatchString(piece) && !words.PathWord.MatchString(piece)
+	}
+	for _, word := range strings.Fields(value) {
+		if slices.ContainsFunc(longPiece.FindAllString(word, -1), isCode) {
+			d.secrets = append(d.secrets, word)
+		}
 	}
 }
 
