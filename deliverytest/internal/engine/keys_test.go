@@ -52,6 +52,15 @@ func TestIdempotencyKeys(t *testing.T) {
 			return a.post("/charges", header, body)
 		})
 	}
+	// twoEvents sends two CloudEvents that differ only in their types, and in the suffix of the ID.
+	twoEvents := func(suffix string) service {
+		return calling(func(a *app, e event) error {
+			if err := a.post("/charges", http.Header{"Ce-Id": {e.ID}, "Ce-Type": {"paid"}, "Ce-Time": {fresh()}}, e.String()); err != nil {
+				return err
+			}
+			return a.post("/charges", http.Header{"Ce-Id": {e.ID + suffix}, "Ce-Type": {"shipped"}}, e.String())
+		})
+	}
 	ignoring := func(pattern string) func(*Spec) { return func(s *Spec) { s.Ignore = []string{pattern} } }
 	const severalPaths = "one key for several paths of pay.example"
 	runCases(t, []testCase{
@@ -83,6 +92,8 @@ func TestIdempotencyKeys(t *testing.T) {
 		{name: "one ID from two sources", messages: 2, service: cloudEvents(func(e event) (http.Header, string) {
 			return http.Header{"Ce-Id": {"1"}, "Ce-Source": {e.ID}}, e.String()
 		}), only: "lost answer"},
+		{name: "an ID for each type of event", service: twoEvents("-shipped"), only: "lost answer"},
+		{name: "one ID for two types of event", service: twoEvents(""), stops: `same idempotency key.*differ in \(header\).Ce-Type`},
 		{name: "a structured CloudEvent", service: cloudEvents(func(e event) (http.Header, string) {
 			return http.Header{"Content-Type": {"application/cloudevents+json; charset=utf-8"}}, e.String()
 		})},

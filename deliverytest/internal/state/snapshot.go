@@ -343,7 +343,7 @@ func (r Row) String() string {
 }
 
 // Changed returns the sorted names of the fields whose values differ between r and other, or nil
-// if there are none. It does not compare headers and the checksums of secrets.
+// if there are none. It does not compare the checksums of secrets.
 func (r Row) Changed(other Row) (names []string) {
 	if maps.Equal(r, other) {
 		return nil
@@ -352,7 +352,7 @@ func (r Row) Changed(other Row) (names []string) {
 	both := maps.Clone(r)
 	maps.Copy(both, other)
 	for _, name := range sortedKeys(both) {
-		if r[name] != other[name] && !isOptional(name) {
+		if r[name] != other[name] && !isSecretField("", name) {
 			names = append(names, name)
 		}
 	}

@@ -34,17 +34,25 @@ type keyUse struct {
 	// endpoint is the request's method and its path as it was sent, such as "POST /orders/17".
 	endpoint string
 
-	// fields holds the request's parameters and the fields of its body, with a fixed text in place
-	// of each value that correct code may renew, such as a signature.
+	// fields holds the request's parameters, the fields of its body and its [eventHeaders], with a
+	// fixed text in place of each value that correct code may renew, such as a signature.
 	fields state.Row
 
 	// response is the response of the test's handler. It is nil until the request has succeeded.
 	response *httptest.ResponseRecorder
 }
 
+// eventHeaders lists the headers that say what a CloudEvent in the binary mode is about. Two events
+// that differ in these are no duplicates, even if they have the same body.
+var eventHeaders = []string{"Ce-Type", "Ce-Subject"}
+
 // useOf returns what an API remembers of the request r, which the operation o describes.
 func useOf(o op.Operation, r *http.Request) keyUse {
-	request := state.Request{Row: state.RequestRow(o.HTTP.Params, nil, o.HTTP.Body), Volatile: o.HTTP.Volatile}
+	event := map[string]string{}
+	for _, name := range eventHeaders {
+		event[name] = r.Header.Get(name)
+	}
+	request := state.Request{Row: state.RequestRow(o.HTTP.Params, event, o.HTTP.Body), Volatile: o.HTTP.Volatile}
 	return keyUse{
 		name:     o.Name.String(),
 		endpoint: r.Method + " " + r.URL.EscapedPath(),
