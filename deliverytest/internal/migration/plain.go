@@ -63,6 +63,11 @@ func plainOrder(files []*file, dialect Dialect) ([]*file, error) {
 	return applied, refuseGo(files)
 }
 
+// plainUnits returns the whole file. It may be written for psql, which commits each statement.
+func plainUnits(f *file, _ []*file) ([]unit, error) {
+	return []unit{{sections: []section{head(f, nil)}, transaction: unlessEnumGrows}}, nil
+}
+
 // inSubfolder returns the error for a file in a subfolder, of which it is unknown whether it applies.
 func inSubfolder(f *file) error {
 	return fmt.Errorf("%s is in a subfolder, and the folder belongs to no tool that would tell whether it applies. "+

@@ -37,6 +37,9 @@ type transaction int
 const (
 	// ifPossible uses a transaction for several statements, unless one of them cannot run in it.
 	ifPossible transaction = iota
+	// unlessEnumGrows is like ifPossible, but also uses none if a statement adds a value to an enum,
+	// since the next statement can use that value only after a commit.
+	unlessEnumGrows
 	// ifSeveral uses a transaction for several statements, as the server does for one request.
 	ifSeveral
 	// always uses a transaction, even for a statement that fails in it.

@@ -163,7 +163,10 @@ func forMySQL(pieces []located) []statement {
 func forPostgres(pieces []located, mode transaction, isDump bool) []statement {
 	var all []statement
 	isInTx := mode == always || mode != never && len(pieces) > 1
-	if mode == ifPossible && slices.ContainsFunc(pieces, func(p located) bool { return forbidsTransaction(p.Code) }) {
+	mustCommit := func(p located) bool {
+		return forbidsTransaction(p.Code) || mode == unlessEnumGrows && growsEnum(p.Code)
+	}
+	if (mode == ifPossible || mode == unlessEnumGrows) && slices.ContainsFunc(pieces, mustCommit) {
 		isInTx = false
 	}
 	for i, p := range pieces {
@@ -193,6 +196,11 @@ func forPostgres(pieces []located, mode transaction, isDump bool) []statement {
 // forbidsTransaction reports whether PostgreSQL may refuse a statement inside a transaction.
 func forbidsTransaction(code sqlscan.Tokens) bool {
 	return code[0].Is("VACUUM", "REINDEX", "CLUSTER", "DISCARD") || code[0].Is("CREATE", "DROP", "ALTER") && code.Has("CONCURRENTLY")
+}
+
+// growsEnum reports whether a statement is ALTER TYPE ... ADD VALUE.
+func growsEnum(code sqlscan.Tokens) bool {
+	return code[0].Is("ALTER") && code.At(1).Is("TYPE") && code.Has("ADD") && code.Has("VALUE")
 }
 
 // needsOriginalServer reports whether a statement of pg_dump names a role or a setting that the

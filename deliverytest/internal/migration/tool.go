@@ -72,7 +72,7 @@ var (
 	flyway = &tool{name: "Flyway", order: flywayOrder, units: flywayUnits}
 	prisma = &tool{name: "Prisma", order: prismaOrder, units: wholeFile}
 	// noTool holds the rules for SQL files that a script, a container or the service's own code applies.
-	noTool = &tool{name: "a folder without a tool", order: plainOrder, units: wholeFile}
+	noTool = &tool{name: "a folder without a tool", order: plainOrder, units: plainUnits}
 )
 
 var (
