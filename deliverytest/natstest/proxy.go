@@ -210,6 +210,7 @@ func (x *connection) carryRequests() {
 			} else if strings.HasPrefix(pkt.args[0], "$JS.API.") {
 				s, _ := x.serverFor(pkt.args[0])
 				s.lowerReplicas(pkt)
+				s.noteLookup(pkt)
 			}
 			err = x.forward(pkt)
 		default:

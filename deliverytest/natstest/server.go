@@ -53,6 +53,9 @@ type server struct {
 	// replicated holds the names of the streams for which a client has asked for several replicas.
 	replicated map[string]bool
 
+	// wanted has a key for each stream that a client has looked for.
+	wanted map[lookup]bool
+
 	// sent is true for each message that the test has sent with the header Nats-Msg-Id.
 	sent map[content]bool
 
@@ -77,6 +80,7 @@ func open() (_ op.Server, err error) {
 		published:       map[string]bool{},
 		inboxes:         map[string]bool{},
 		replicated:      map[string]bool{},
+		wanted:          map[lookup]bool{},
 		sent:            map[content]bool{},
 		realAckSubjects: map[string]string{},
 		windows:         map[streamID]time.Duration{},
