@@ -285,14 +285,14 @@
 //   - the headers of the test's messages, and of the service's messages and HTTP requests;
 //   - the query of a [Request].
 //
-// The password in a URL or DSN is a secret. So is the value of a setting whose name ends in a word
-// such as PASSWORD, SECRET, TOKEN or API_KEY. If the name only suggests a secret, as STRIPE_KEY and
-// TOKEN_URL do, the value must also look random.
+// The password in a URL or DSN is a secret, and so is a token in place of the URL's user. The value
+// of a setting is a secret if its name ends in a word such as PASSWORD, SECRET, TOKEN or API_KEY. If
+// the name only suggests a secret, as STRIPE_KEY and TOKEN_URL do, the value must also look random.
 //
 // In the service's HTTP requests, the test also hides each field that is named like a secret, and
-// each part of the URL that looks like a random code. It does not hide such a value if the value
-// occurs in the test's messages, or is a whole value in a table. In text that the service prints or
-// returns, the test also hides anything that looks like a password or a token.
+// each part of the URL or of a header that looks like a random code. It does not hide such a value
+// if the value occurs in the test's messages, or is a whole value in a table. In text that the
+// service prints or returns, the test also hides anything that looks like a password or a token.
 //
 // An ordinary value, such as "postgres", is hidden only where it is used as a password, as in
 // "user:postgres@" or "password=postgres". A value is ordinary if it has fewer than six characters,

@@ -146,7 +146,7 @@ func (p *Process) Step(name string, call func() error) error {
 //   - a header, a query parameter or a top-level field of the body with a name like
 //     Idempotency-Key;
 //   - the header PayPal-Request-Id, Repeatability-Request-ID, Webhook-Id or Svix-Id;
-//   - the source and the ID of a CloudEvent.
+//   - the source and the ID of a CloudEvent. A repeat must also have the same type and subject.
 //
 // A key belongs to the whole host. If the key comes again with another method, path or field, the
 // stub responds with the status 422. Tokens and signatures may differ. In the fault-free run, such

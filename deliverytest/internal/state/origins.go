@@ -106,6 +106,11 @@ func (s *Secrets) addNamed(name, value string) {
 		}
 	}
 	s.Add(value)
+	if isList := strings.HasSuffix(strings.ToLower(name), "s"); isList && words.Credential.MatchString(name) {
+		for _, item := range strings.Split(value, ",") {
+			s.Add(strings.TrimSpace(item))
+		}
+	}
 	// The lines of a private key and the values of cookies also occur one by one.
 	for _, piece := range strings.FieldsFunc(value, func(c rune) bool { return strings.ContainsRune("\r\n ;,=", c) }) {
 		if words.RandomValue.MatchString(piece) {

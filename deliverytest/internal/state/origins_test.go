@@ -41,6 +41,8 @@ func TestOrigins(t *testing.T) {
 		isSecret bool
 	}{
 		{env("DB_PASSWORD=quietHarborLamp"), "quietHarborLamp", true},
+		{env("API_KEYS=wet-sand, dry-stone"), "dry-stone", true},
+		{env("STORAGE=AccountName=shop;AccountKey=wet-sand;Protocol=https"), "wet-sand", true},
 		{env("JWT_SECRET=some long phrase"), "some long phrase", true},
 		{env("STRIPE_KEY=sk_4Tn8Wq2Zr"), "sk_4Tn8Wq2Zr", true},
 		{env("DB=postgres://app:wet%2Fsand9@db/shop"), "wet/sand9", true},

@@ -253,11 +253,11 @@ var Secret = define(list{
 // After a wrong match, a harmless value is hidden, and a golden file does not show a change to it.
 // After a miss, a secret that consists of words can appear in the test's output or in a golden file.
 var Credential = define(list{
-	pattern: `(?i)(?:secret|passw(?:or)?d|passphrase|.pwd|token|credentials?|authorization|signature|jwt|` +
-		`hmac(?:[-_]sha\d+)?|(?:^|[-_.])(?:auth|pass)|(?:api|access|private|secret|signing|encryption|auth|license|master|subscription)[-_.]?key)$`,
+	pattern: `(?i)(?:secrets?|passw(?:or)?ds?|passphrase|.pwd|token|credentials?|authorization|signature|jwt|` +
+		`hmac(?:[-_]sha\d+)?|(?:^|[-_.])(?:auth|pass)|(?:api|access|private|secret|signing|encryption|auth|license|master|subscription|account)[-_.]?keys?)$`,
 
-	examples:        []string{"DB_PASSWORD", "PGPASSWORD", "MYSQL_PWD", "--api-key", "Authorization", "clientSecret"},
-	counterexamples: []string{"PASSWORD_RESET_TOPIC", "TOKEN_URL", "ROUTING_KEY", "PWD", "bypass"},
+	examples:        []string{"DB_PASSWORD", "PGPASSWORD", "MYSQL_PWD", "--api-key", "Authorization", "clientSecret", "API_KEYS"},
+	counterexamples: []string{"PASSWORD_RESET_TOPIC", "TOKEN_URL", "ROUTING_KEY", "PWD", "bypass", "MAX_TOKENS"},
 })
 
 // PublicKey matches the name of a setting or header that [Secret] matches too, but that holds an ID
