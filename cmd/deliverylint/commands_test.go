@@ -12,7 +12,7 @@ import (
 )
 
 var (
-	printedCommand = regexp.MustCompile(`\((fix|steps): deliverylint (.*)\)`)
+	printedCommand = regexp.MustCompile(`\((apply|steps): deliverylint (.*)\)`)
 	printedSetting = regexp.MustCompile(`(.*)\n +then run: deliverylint (.*)`)
 	heading        = regexp.MustCompile(`(?m)^\S+: (error|warning) \(.*`)
 )
@@ -39,7 +39,7 @@ func TestSlowPrintedCommands(t *testing.T) {
 			switch m := printedCommand.FindStringSubmatch(entry); {
 			case m == nil:
 				t.Errorf("no command in:\n%s", entry)
-			case m[1] == "fix":
+			case m[1] == "apply":
 				edit("", m[2])
 			default:
 				plan := output(t, module, strings.Fields(m[2])...)

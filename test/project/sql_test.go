@@ -28,6 +28,9 @@ func TestDocumentedSQL(t *testing.T) {
 		}
 	}
 	for name, text := range pages(t) {
+		if strings.HasPrefix(name, "docs/testing/") { // these pages show the statements of a service under test
+			continue
+		}
 		for _, m := range regexp.MustCompile("(?s)```sql\n(.*?)```").FindAllStringSubmatch(text, -1) {
 			for _, change := range indexChange.FindAllStringSubmatch(m[1], -1) {
 				for _, column := range indexedColumn.FindAllStringSubmatch(change[1], -1) {

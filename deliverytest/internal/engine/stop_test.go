@@ -32,7 +32,8 @@ func TestCallsAtTheStop(t *testing.T) {
 	}
 	correct := consumer(settleAfter(time.Second, credit))
 	dropsCancelled := consumer(func(a *app, m received) {
-		if a.db.find("accounts", noLock, everyRow); a.child.running.Err() == nil {
+		a.db.find("accounts", noLock, everyRow)
+		if a.child.running.Err() == nil {
 			settleAfter(time.Second, credit)(a, m)
 			return
 		}

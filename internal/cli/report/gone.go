@@ -5,7 +5,6 @@ import (
 	"go/token"
 	"io"
 	"slices"
-	"strings"
 
 	"github.com/deliverylint/deliverylint"
 )
@@ -61,7 +60,12 @@ func remarks(r *deliverylint.Report) []remark {
 }
 
 // StatusText returns a status as words.
-func StatusText(s deliverylint.GoneStatus) string { return strings.ReplaceAll(string(s), "-", " ") }
+func StatusText(s deliverylint.GoneStatus) string {
+	if s == deliverylint.GoneNotProven {
+		return "not verified"
+	}
+	return string(s)
+}
 
 // writeRemarks starts each line with its label, so that an editor does not take it for a finding.
 func (t textWriter) writeRemarks(w io.Writer, list []remark) {
