@@ -132,7 +132,9 @@ func (p *Process) Step(name string, call func() error) error {
 //
 // A header, token or signature is compared only if all fault-free runs agree on its value. If they
 // agree on a token in the query, URLs with different tokens count as different URLs. All tokens and
-// cookies that a stub has issued count as equal, so the service may renew them.
+// cookies that a stub has issued count as equal, so the service may renew them. The golden file
+// does not list tokens and signatures, so it does not show that a request has lost its signature.
+// To check that, let handler reject a request without a valid signature.
 //
 // Idempotency keys and transport headers are never compared. Transport headers include User-Agent,
 // Content-Type, trace IDs, request IDs and counts of retries. A second request that differs from

@@ -277,6 +277,9 @@ func (x *connection) translate(f frame) (response *frame, note string) {
 		if name := missingExchange.FindStringSubmatch(text); name != nil {
 			x.wanted[name[1]] = true
 		}
+		if name := missingQueue.FindStringSubmatch(text); name != nil {
+			x.wantedQueues[name[1]] = true
+		}
 		x.forget(f.channel)
 		return replace(call(m).raw(code).shortString(text).raw(d.rest)), "RabbitMQ responds: " + text
 	case channelCloseOk:

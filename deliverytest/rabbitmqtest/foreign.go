@@ -12,11 +12,14 @@ import (
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
-// This file declares the exchanges of other services, and says when a test lacks one.
+// This file declares the exchanges of other services, and says when a test lacks an exchange or a queue.
 
 // missingExchange matches the error with which the broker closes a channel that has used an unknown
 // exchange. Its group is the exchange's name.
 var missingExchange = regexp.MustCompile(`^NOT_FOUND - no exchange '(.*)' in vhost`)
+
+// missingQueue is like missingExchange, for a queue.
+var missingQueue = regexp.MustCompile(`^NOT_FOUND - no queue '(.*)' in vhost`)
 
 // adviceOn returns the sentence that tells the user how to declare the named exchange.
 func adviceOn(exchange string) string {
@@ -26,8 +29,8 @@ func adviceOn(exchange string) string {
 
 var _ op.Diagnoser = (*server)(nil)
 
-// WhyStuck implements [op.Diagnoser]. It gives advice for each exchange that has been used, and that
-// nobody has declared since.
+// WhyStuck implements [op.Diagnoser]. It gives advice for each exchange or queue that has been used,
+// and that nobody has declared since.
 func (s *server) WhyStuck() string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -35,6 +38,12 @@ func (s *server) WhyStuck() string {
 	for name := range s.wanted {
 		if !s.hasExchange(name) {
 			advice = append(advice, adviceOn(name))
+		}
+	}
+	for name := range s.wantedQueues {
+		if s.queues[name] == nil {
+			advice = append(advice, fmt.Sprintf("RabbitMQ has no queue %q. If another service declares the queue, "+
+				"declare and bind it at the top of Start, with your usual client on rabbitmqtest.URL(p)", name))
 		}
 	}
 	slices.Sort(advice)

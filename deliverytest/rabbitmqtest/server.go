@@ -116,6 +116,9 @@ type server struct {
 	// exist.
 	wanted map[string]bool
 
+	// wantedQueues holds the names of the queues that a client has used when they did not exist.
+	wantedQueues map[string]bool
+
 	// topology records the exchanges and bindings that the service has declared, from which the
 	// proxy predicts which queues get a message.
 	topology
@@ -150,6 +153,7 @@ func open() (op.Server, error) {
 	s.published = map[route]bool{}
 	s.alternates = map[string]string{}
 	s.wanted = map[string]bool{}
+	s.wantedQueues = map[string]bool{}
 	s.conn, err = amqp.Dial(address)
 	if err != nil {
 		return nil, fmt.Errorf("cannot connect to RabbitMQ at %s: %w", s.address(), err)

@@ -45,6 +45,7 @@ func firstTestCases() []testCase {
 		},
 		{name: "a foreign exchange", only: recorded, test: porter{role: "announces", before: vans, records: "vans:loaded"}.test},
 		{name: "no exchange to bind to", only: recorded, test: porter{role: "binds"}.test, fails: exchange},
+		{name: "no queue to consume", only: recorded, test: porter{role: "expects a queue"}.test, fails: `RabbitMQ has no queue "parcels".*rabbitmqtest.URL`},
 		{name: "a foreign exchange to bind to", only: firstMessage + "^crash_at_INSERT", test: porter{role: "binds", before: vans}.test},
 		{
 			name: "an exchange of no kind", only: recorded, fails: `declaring the exchange "vans": the kind must be`,

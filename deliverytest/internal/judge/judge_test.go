@@ -203,7 +203,7 @@ func TestAdvice(t *testing.T) {
 		return r
 	}
 	inRelay := func(r execution) execution { r.IsInRelay = true; return r }
-	const ignore = "^If a wrong value [^\n]* add to Ignore: "
+	const ignore = "^If this data does not matter[^\n]* add to Ignore: "
 	const noIgnore = "^Failure 1 of 1"
 	backoff := change("outbox", "due", `"<now+2m>"`, `"<now+1m>"`)
 	for _, test := range []struct {

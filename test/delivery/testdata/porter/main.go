@@ -53,7 +53,9 @@ func announce(id string) {
 
 func consume(ctx context.Context) {
 	ch := must(conn.Channel())
-	must(ch.QueueDeclare("parcels", true, false, false, false, nil))
+	if role != "expects a queue" {
+		must(ch.QueueDeclare("parcels", true, false, false, false, nil))
+	}
 	if role == "binds" {
 		must(0, ch.QueueBind("parcels", "#", "vans", false, nil))
 	}
