@@ -15,7 +15,8 @@ var (
 	indexedColumn = regexp.MustCompile(`([a-z_]+)[ ,)]`)
 )
 
-// TestDocumentedSQL checks that the SQL samples read, update, delete by or index columns of the outbox, version 2.
+// TestDocumentedSQL checks that the SQL samples about the generated outbox read, update, delete by or index
+// columns of its version 2. The tutorial has an outbox of its own.
 func TestDocumentedSQL(t *testing.T) {
 	schema, err := os.ReadFile("test/compat/testdata/v2/wired/migrations/0002_create_outbox.up.sql")
 	if err != nil {
@@ -28,9 +29,6 @@ func TestDocumentedSQL(t *testing.T) {
 		}
 	}
 	for name, text := range pages(t) {
-		if strings.HasPrefix(name, "docs/testing/") { // these pages show the statements of a service under test
-			continue
-		}
 		for _, m := range regexp.MustCompile("(?s)```sql\n(.*?)```").FindAllStringSubmatch(text, -1) {
 			for _, change := range indexChange.FindAllStringSubmatch(m[1], -1) {
 				for _, column := range indexedColumn.FindAllStringSubmatch(change[1], -1) {
@@ -38,7 +36,7 @@ func TestDocumentedSQL(t *testing.T) {
 				}
 			}
 			rest := indexChange.ReplaceAllString(m[1], "")
-			if rest == "" {
+			if isAboutOutbox := strings.Contains(rest, "outbox") && name != "docs/start/tutorial.md"; !isAboutOutbox {
 				continue
 			}
 			for _, s := range sqltext.Parse(sqltext.Text(rest)) {
