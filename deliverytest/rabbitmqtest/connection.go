@@ -286,7 +286,9 @@ func (x *connection) translate(f frame) (response *frame, note string) {
 		x.forget(f.channel)
 	case exchangeDeclareOk, queueDeclareOk:
 		if m == queueDeclareOk {
-			f.payload = call(m).shortString(x.shown(d.shortString())).raw(d.rest)
+			name := x.shown(d.shortString())
+			delete(x.wantedQueues, name)
+			f.payload = call(m).shortString(name).raw(d.rest)
 		}
 		if ch.isBinding {
 			ch.declared = &f

@@ -41,10 +41,8 @@ func (s *server) WhyStuck() string {
 		}
 	}
 	for name := range s.wantedQueues {
-		if s.queues[name] == nil {
-			advice = append(advice, fmt.Sprintf("RabbitMQ has no queue %q. If another service declares the queue, "+
-				"declare and bind it at the top of Start, with your usual client on rabbitmqtest.URL(p)", name))
-		}
+		advice = append(advice, fmt.Sprintf("RabbitMQ has no queue %q. If another service declares the queue, "+
+			"declare and bind it at the top of Start, with your usual client on rabbitmqtest.URL(p)", name))
 	}
 	slices.Sort(advice)
 	return strings.Join(advice, ".\n")

@@ -116,7 +116,8 @@ type server struct {
 	// exist.
 	wanted map[string]bool
 
-	// wantedQueues holds the names of the queues that a client has used when they did not exist.
+	// wantedQueues holds the names of the queues that a client has used when they did not exist, and
+	// that nobody has declared since.
 	wantedQueues map[string]bool
 
 	// topology records the exchanges and bindings that the service has declared, from which the

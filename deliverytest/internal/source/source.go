@@ -13,6 +13,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"runtime"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -33,11 +34,10 @@ type Index struct {
 	// modules has a key for the root directory of each module. The value is true once the module
 	// has been read.
 	modules map[string]bool
-	// programs maps the path of each program under test to a function that returns the result of
-	// [textsOf] for it. Only the first call of that function reads the file.
-	programs map[string]func() []byte
-	// isInCode caches, for each text that was searched for, whether the text occurs in the test
-	// binary or in a program.
+	// binaries holds the paths of the test binary and of the programs under test.
+	binaries []string
+	// isInCode caches, for each text that was searched for, whether the text occurs in any of the
+	// binaries.
 	isInCode map[string]bool
 }
 
@@ -56,7 +56,9 @@ type position struct {
 // directory dir.
 func NewIndex(dir string) *Index {
 	x := &Index{lines: map[string]position{}, modules: map[string]bool{}, isInCode: map[string]bool{}}
-	x.programs = map[string]func() []byte{}
+	if test, err := os.Executable(); err == nil {
+		x.binaries = []string{test}
+	}
 	x.AddModule(dir)
 	return x
 }
@@ -84,8 +86,8 @@ func (x *Index) AddProgram(binary, root string) {
 	}
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	if x.programs[binary] == nil {
-		x.programs[binary] = sync.OnceValue(func() []byte { return textsOf(binary) })
+	if !slices.Contains(x.binaries, binary) {
+		x.binaries = append(x.binaries, binary)
 	}
 }
 
@@ -101,36 +103,31 @@ func (x *Index) IsInCode(text string) bool {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	if _, isKnown := x.isInCode[text]; !isKnown {
-		x.isInCode[text] = bytes.Contains(textsOfTest(), []byte(text))
-		for _, texts := range x.programs {
-			x.isInCode[text] = x.isInCode[text] || bytes.Contains(texts(), []byte(text))
-		}
+		x.isInCode[text] = slices.ContainsFunc(x.binaries, func(name string) bool { return fileContains(name, text) })
 	}
 	return x.isInCode[text]
 }
 
-// textsOfTest returns the result of [textsOf] for the running test binary. Only its first call
-// reads the file.
-var textsOfTest = sync.OnceValue(func() []byte {
-	name, _ := os.Executable() // a binary that cannot be found has no texts
-	return textsOf(name)
-})
+// chunkSize is the number of bytes that fileContains reads at once.
+const chunkSize = 128 << 10
 
-// textsOf returns each run of two or more characters in the named binary that may be a part of a
-// word, followed by a space. That is a small share of the file. A file that cannot be read has none.
-func textsOf(binary string) (texts []byte) {
-	code, _ := os.ReadFile(binary)
-	start := 0
-	for i, c := range append(code, ' ') {
-		switch {
-		case 'a' <= c && c <= 'z', 'A' <= c && c <= 'Z', '0' <= c && c <= ':', c == '-', c == '_', c == '.', c == '$':
-			continue
-		case i-start >= 2:
-			texts = append(append(texts, code[start:i]...), ' ')
-		}
-		start = i + 1
+// fileContains reports whether text occurs in the named file. It is false if the file cannot be read.
+// A client of the service waits for the result, and may time out. So the file passes through one
+// small buffer: on a busy machine, allocating memory for a whole binary takes seconds.
+func fileContains(name, text string) bool {
+	file, err := os.Open(name)
+	if err != nil {
+		return false
 	}
-	return texts
+	defer file.Close()
+	// Each chunk overlaps the next by the length of text, so that one chunk has the whole text.
+	chunk := make([]byte, chunkSize+len(text))
+	for offset := int64(0); ; offset += chunkSize {
+		n, err := file.ReadAt(chunk, offset)
+		if isFound := bytes.Contains(chunk[:n], []byte(text)); isFound || err != nil {
+			return isFound
+		}
+	}
 }
 
 // AddCall records the source line that makes a traced call, such as a publish, under the call's

@@ -45,10 +45,19 @@ func TestIsInCode(t *testing.T) {
 	if !x.IsInCode("statement") || x.IsInCode(absent) {
 		t.Error("a word of the test binary is not found, or a word that no binary has is found")
 	}
-	if err := os.Remove(binary); err != nil {
-		t.Fatal(err)
-	}
 	if !x.IsInCode(present) {
-		t.Error("the program is read again for a second word")
+		t.Error("a word of the program is not found")
+	}
+}
+
+func TestFileContainsTextAcrossChunks(t *testing.T) {
+	name := filepath.Join(t.TempDir(), "binary")
+	for _, before := range []int{0, chunkSize - 3, chunkSize, 2*chunkSize - 1} {
+		if err := os.WriteFile(name, append(make([]byte, before), "orders"...), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if !fileContains(name, "orders") || fileContains(name, "borders") {
+			t.Errorf("wrong result for a word after %d bytes", before)
+		}
 	}
 }
