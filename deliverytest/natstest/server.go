@@ -103,12 +103,14 @@ func open() (_ op.Server, err error) {
 		NoSigs:     true,
 		NoLog:      true,
 		// While the test engine pauses a publish, the client's PONGs wait behind the publish, so
-		// the server must not ping.
-		PingInterval:       time.Hour,
-		JetStream:          true,
-		StoreDir:           s.dir.Path,
-		JetStreamMaxMemory: anySize,
-		JetStreamMaxStore:  anySize,
+		// the server must not ping. Its early first ping would also fail a client that is slow to
+		// connect.
+		PingInterval:          time.Hour,
+		DisableShortFirstPing: true,
+		JetStream:             true,
+		StoreDir:              s.dir.Path,
+		JetStreamMaxMemory:    anySize,
+		JetStreamMaxStore:     anySize,
 	})
 	if err != nil {
 		return nil, err

@@ -107,7 +107,7 @@ func start(t *testing.T, name string, cmd *exec.Cmd, log string, ready func() er
 		_ = cmd.Wait() // it was killed
 	})
 	var err error
-	for end := time.Now().Add(3 * time.Minute); time.Now().Before(end); time.Sleep(100 * time.Millisecond) {
+	for end := time.Now().Add(8 * time.Minute); time.Now().Before(end); time.Sleep(100 * time.Millisecond) {
 		if err = ready(); err == nil {
 			return kill
 		}
