@@ -35,11 +35,11 @@ const (
 	Requirement
 )
 
-// String returns a noun phrase without an article.
+// String returns a noun phrase without an article. It is a value in the JSON report, so it must not change.
 func (k Kind) String() string {
 	return [...]string{
 		"outbox", "stored job", "recovery of lost events", "relay", "cleanup", "confirmed publish", "ordering key",
-		"acknowledgement", "deduplication check", "idempotency key", "ordering guard", "requirement",
+		"acknowledgement", "duplicate check", "idempotency key", "ordering guard", "requirement",
 	}[k]
 }
 

@@ -28,8 +28,9 @@ const (
 	Accepted State = "accepted"
 )
 
-// WithheldReason is the reason of an entry that was added while its finding was withheld.
-const WithheldReason = "hidden for low confidence"
+// WithheldReason is the reason of an entry that was added while its finding was withheld. Baselines store
+// this text, and later runs compare it, so it must not change.
+const WithheldReason = "withheld as doubtful"
 
 // Entry is a known finding.
 type Entry struct {
