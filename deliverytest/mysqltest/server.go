@@ -157,7 +157,7 @@ func parse(dsn string) (*mysql.Config, error) {
 	given, err := mysql.ParseDSN(dsn)
 	if err != nil || !slices.Contains([]string{"tcp", "tcp4", "tcp6", "unix"}, given.Net) ||
 		given.User == "mysql" && strings.HasPrefix(given.Passwd, "//") {
-		return nil, errors.New("must have the form USER:PASSWORD@tcp(HOST:PORT)/")
+		return nil, errors.New("must have the form LOGIN@tcp(HOST:PORT)/, where LOGIN is USER:PASSWORD")
 	}
 	if !slices.Contains([]string{"", "false", "preferred"}, given.TLSConfig) {
 		return nil, errors.New("asks for TLS, which is not supported: the tests must read the statements")

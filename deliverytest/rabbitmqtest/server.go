@@ -141,7 +141,7 @@ func open() (op.Server, error) {
 	uri, err := amqp.ParseURI(address)
 	// The parser's error is not shown, because it may quote the password.
 	if err != nil || uri.Scheme != "amqp" {
-		return nil, errors.New(variable + " must have the form amqp://USER:PASSWORD@HOST:PORT/VHOST, without TLS")
+		return nil, errors.New(variable + " must have the form amqp://LOGIN@HOST:PORT/VHOST, without TLS, where LOGIN is USER:PASSWORD")
 	}
 	s := &server{
 		uri:        uri,

@@ -83,7 +83,7 @@ func TestNamedMySQL(t *testing.T) {
 		}
 	}
 	dsn := "tester:a b@c@tcp(" + address + ")/"
-	expect("mysql://tester:a b@c@"+address+"/", `must have the form USER:PASSWORD@tcp\(`)
+	expect("mysql://tester:a b@c@"+address+"/", `must have the form LOGIN@tcp\(HOST:PORT\)/, where LOGIN is USER:PASSWORD`)
 	expect(dsn+"?tls=true", "TLS, which is not supported")
 	expect("other"+dsn, "cannot connect to MySQL at "+address+".*Access denied")
 	expect(dsn, `run GRANT PROCESS ON \*\.\* TO 'tester'@'%'`)

@@ -196,11 +196,7 @@ func passwordsIn(text string) (places [][2]int) {
 			continue
 		}
 		for _, m := range addressPassword.FindAllStringSubmatchIndex(text[start:from], -1) {
-			place := [2]int{start + max(m[2], m[4]), start + max(m[3], m[5])}
-			// The library's own messages show the form of an address with these placeholders.
-			if !strings.HasSuffix(text[:place[1]], "USER:PASSWORD") {
-				places = append(places, place)
-			}
+			places = append(places, [2]int{start + max(m[2], m[4]), start + max(m[3], m[5])})
 		}
 	}
 }
