@@ -89,10 +89,11 @@ func isSecretName(name string) bool {
 // TOKEN_URL and STRIPE_KEY do, the value must also look random.
 func (s *Secrets) addNamed(name, value string) {
 	isPath := strings.HasPrefix(value, "/") || strings.HasPrefix(value, ".") || strings.Contains(value, `:\`)
+	isCredential := words.Credential.MatchString(name)
 	switch {
 	case !isSecretName(name):
 		return
-	case !words.Credential.MatchString(name) && (isPath || !words.RandomValue.MatchString(value)):
+	case !isCredential && (isPath || !words.RandomValue.MatchString(value)):
 		return
 	}
 	if m := withScheme.FindStringSubmatch(value); m != nil {
@@ -106,17 +107,22 @@ func (s *Secrets) addNamed(name, value string) {
 		}
 	}
 	s.Add(value)
-	if isList := strings.HasSuffix(strings.ToLower(name), "s"); isList && words.Credential.MatchString(name) {
-		for _, item := range strings.Split(value, ",") {
+	// The items of a list, the lines of a private key and the values of cookies also occur one by one.
+	for _, item := range piecesOf(value, ",") {
+		if isCredential {
 			s.Add(strings.TrimSpace(item))
 		}
-	}
-	// The lines of a private key and the values of cookies also occur one by one.
-	for _, piece := range strings.FieldsFunc(value, func(c rune) bool { return strings.ContainsRune("\r\n ;,=", c) }) {
-		if words.RandomValue.MatchString(piece) {
-			s.Add(piece)
+		for _, piece := range piecesOf(item, "\r\n ;=") {
+			if words.RandomValue.MatchString(piece) {
+				s.Add(piece)
+			}
 		}
 	}
+}
+
+// piecesOf returns the pieces of text between any of the characters in separators. None is empty.
+func piecesOf(text, separators string) []string {
+	return strings.FieldsFunc(text, func(c rune) bool { return strings.ContainsRune(separators, c) })
 }
 
 // AddEnv adds the secrets of environment variables, which have the form NAME=VALUE.

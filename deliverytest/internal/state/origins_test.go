@@ -42,6 +42,8 @@ func TestOrigins(t *testing.T) {
 	}{
 		{env("DB_PASSWORD=quietHarborLamp"), "quietHarborLamp", true},
 		{env("API_KEYS=wet-sand, dry-stone"), "dry-stone", true},
+		{env("API_KEY=wet-sand,dry stone"), "dry stone", true},
+		{env("JWT_SECRET=the warehouse phrase"), "warehouse", false},
 		{env("STORAGE=AccountName=shop;AccountKey=wet-sand;Protocol=https"), "wet-sand", true},
 		{env("JWT_SECRET=some long phrase"), "some long phrase", true},
 		{env("STRIPE_KEY=sk_4Tn8Wq2Zr"), "sk_4Tn8Wq2Zr", true},
