@@ -3,10 +3,11 @@ package state
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/words"
 )
 
 // A Kind is a way in which the final state of a run can differ from the expected state.
@@ -60,15 +61,12 @@ func (d Difference) Excess() float64 {
 	return valueOf(d.Got) - valueOf(d.Want)
 }
 
-// generatedName matches a name that contains a UUID, a Unix time or a long hexadecimal code.
-var generatedName = regexp.MustCompile(uuidPattern.String() + `|\d{9}|[0-9a-f]{16}`)
-
 // Pattern returns the pattern that a test would list in Service.Ignore to leave d out of
 // comparisons, such as "orders.status". If a part of the field's name looks generated, as the members
 // of a sorted set may, the pattern ends before that part, because the next run will have another.
 func (d Difference) Pattern() string {
 	names := strings.Split(d.Field, ".")
-	if i := slices.IndexFunc(names, generatedName.MatchString); i >= 0 {
+	if i := slices.IndexFunc(names, words.GeneratedName.MatchString); i >= 0 {
 		names = names[:i]
 	}
 	return strings.TrimSuffix(d.Source+"."+strings.Join(names, "."), ".")

@@ -190,7 +190,7 @@ var Payload = define(list{
 	counterexamples: []string{"body.2", "message_id", "metadata"},
 })
 
-// The following word lists tell fixed words from IDs in URL paths and Redis keys.
+// The following word lists tell fixed words from IDs in URL paths, Redis keys and field names.
 
 // PathWord matches a segment of a URL path or of a Redis key that looks the same for each entity,
 // such as "users" or "v1". Such a segment may become part of the name of an operation or of a key
@@ -216,6 +216,19 @@ var HexLetters = define(list{
 
 	examples:        []string{"deadbeef", "cafeba"},
 	counterexamples: []string{"feed", "orders"},
+})
+
+// GeneratedName matches a part of a field's name that contains a UUID, a Unix time or a long
+// hexadecimal code, as a member of a sorted set may. A suggested pattern for Service.Ignore leaves
+// such a part out, because the next run will have another.
+//
+// After a wrong match, the suggested pattern selects more fields than it must. After a miss, the
+// pattern does not end the failure.
+var GeneratedName = define(list{
+	pattern: `(?i:[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})|\d{9}|[0-9a-f]{16}`,
+
+	examples:        []string{"0B9E1C52-7A41-4C8E-9D3F-5A6B7C8D9E0F", "1799490403319:329389", "9f86d081884c7d65"},
+	counterexamples: []string{"address2", "20270109", "deadbeef"},
 })
 
 // The following word lists match the names of secrets, and of special fields in HTTP requests.
