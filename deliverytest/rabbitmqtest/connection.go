@@ -274,11 +274,8 @@ func (x *connection) translate(f frame) (response *frame, note string) {
 		if ch.publish != nil {
 			ch.publish.closeReason = text
 		}
-		if name := missingExchange.FindStringSubmatch(text); name != nil {
-			x.wanted[name[1]] = true
-		}
-		if name := missingQueue.FindStringSubmatch(text); name != nil {
-			x.wantedQueues[name[1]] = true
+		if missing, ok := missingIn(text); ok {
+			x.wanted[missing] = true
 		}
 		x.forget(f.channel)
 		return replace(call(m).raw(code).shortString(text).raw(d.rest)), "RabbitMQ responds: " + text
@@ -287,7 +284,7 @@ func (x *connection) translate(f frame) (response *frame, note string) {
 	case exchangeDeclareOk, queueDeclareOk:
 		if m == queueDeclareOk {
 			name := x.shown(d.shortString())
-			delete(x.wantedQueues, name)
+			delete(x.wanted, entity{name: name, isQueue: true})
 			f.payload = call(m).shortString(name).raw(d.rest)
 		}
 		if ch.isBinding {

@@ -14,12 +14,27 @@ import (
 
 // This file declares the exchanges of other services, and says when a test lacks an exchange or a queue.
 
-// missingExchange matches the error with which the broker closes a channel that has used an unknown
-// exchange. Its group is the exchange's name.
-var missingExchange = regexp.MustCompile(`^NOT_FOUND - no exchange '(.*)' in vhost`)
+// An entity is an exchange or a queue.
+type entity struct {
+	// name is the name that the service uses, without the run's prefix.
+	name string
+	// isQueue is true for a queue, and false for an exchange.
+	isQueue bool
+}
 
-// missingQueue is like missingExchange, for a queue.
-var missingQueue = regexp.MustCompile(`^NOT_FOUND - no queue '(.*)' in vhost`)
+// notFound matches the error with which the broker closes a channel that has used an unknown
+// exchange or queue. Its groups are the word "exchange" or "queue", and the name.
+var notFound = regexp.MustCompile(`^NOT_FOUND - no (exchange|queue) '(.*)' in vhost`)
+
+// missingIn returns the exchange or queue that does not exist, if that is the broker's reason for
+// closing a channel.
+func missingIn(reason string) (missing entity, ok bool) {
+	m := notFound.FindStringSubmatch(reason)
+	if m == nil {
+		return entity{}, false
+	}
+	return entity{name: m[2], isQueue: m[1] == "queue"}, true
+}
 
 // adviceOn returns the sentence that tells the user how to declare the named exchange.
 func adviceOn(exchange string) string {
@@ -35,14 +50,14 @@ func (s *server) WhyStuck() string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	var advice []string
-	for name := range s.wanted {
-		if !s.hasExchange(name) {
-			advice = append(advice, adviceOn(name))
+	for e := range s.wanted {
+		switch {
+		case e.isQueue:
+			advice = append(advice, fmt.Sprintf("RabbitMQ has no queue %q. If another service declares the queue, "+
+				"declare and bind it at the top of Start, with your usual client on rabbitmqtest.URL(p)", e.name))
+		case !s.hasExchange(e.name):
+			advice = append(advice, adviceOn(e.name))
 		}
-	}
-	for name := range s.wantedQueues {
-		advice = append(advice, fmt.Sprintf("RabbitMQ has no queue %q. If another service declares the queue, "+
-			"declare and bind it at the top of Start, with your usual client on rabbitmqtest.URL(p)", name))
 	}
 	slices.Sort(advice)
 	return strings.Join(advice, ".\n")

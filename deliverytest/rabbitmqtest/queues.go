@@ -298,7 +298,7 @@ func (c *client) send(m Message, body string) (missing string, err error) {
 	if isNotFound(err) {
 		missing = "declare the exchange " + m.Exchange
 		c.mu.Lock()
-		c.wanted[m.Exchange] = true
+		c.wanted[entity{name: m.Exchange}] = true
 		c.mu.Unlock()
 		err = nil
 	} else if err != nil {

@@ -112,13 +112,9 @@ type server struct {
 	// alternate exchange.
 	alternates map[string]string
 
-	// wanted holds the names of the exchanges that a client or the test has used when they did not
-	// exist.
-	wanted map[string]bool
-
-	// wantedQueues holds the names of the queues that a client has used when they did not exist, and
-	// that nobody has declared since.
-	wantedQueues map[string]bool
+	// wanted holds the exchanges and queues that a client or the test has used when they did not
+	// exist. A queue leaves the set when it is declared.
+	wanted map[entity]bool
 
 	// topology records the exchanges and bindings that the service has declared, from which the
 	// proxy predicts which queues get a message.
@@ -153,8 +149,7 @@ func open() (op.Server, error) {
 	s.topology = topology{map[string]string{}, map[binding]bool{}}
 	s.published = map[route]bool{}
 	s.alternates = map[string]string{}
-	s.wanted = map[string]bool{}
-	s.wantedQueues = map[string]bool{}
+	s.wanted = map[entity]bool{}
 	s.conn, err = amqp.Dial(address)
 	if err != nil {
 		return nil, fmt.Errorf("cannot connect to RabbitMQ at %s: %w", s.address(), err)
