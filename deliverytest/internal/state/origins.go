@@ -30,9 +30,10 @@ var (
 	wholeDSN = regexp.MustCompile(`^(?:mysql://)?[\w.-]*:(.+)@(?:\w+\(.*\))?/[\w-]*(?:\?.*)?$`)
 	// keywordPassword matches the password in a connection string of PostgreSQL, such as "host=db
 	// password='a b'". Its groups are the password in quotes and without quotes.
-	keywordPassword = regexp.MustCompile(`(?:^|\s)(?:ssl)?password=(?:'((?:\\.|[^'\\])*)'|(\S+))`)
-	// loneUser matches the start of a URL that has a user but no password. Its group is the user.
-	loneUser = regexp.MustCompile(`://([^\s/:@"]+)@`)
+	keywordPassword = regexp.MustCompile(`(?:^|\s)(?:ssl)?password\s*=\s*(?:'((?:\\.|[^'\\])*)'|(\S+))`)
+	// loneUser matches the start of a URL that has a user but no password. Its groups are the
+	// scheme and the user.
+	loneUser = regexp.MustCompile(`(\w*)://([^\s/:@"]+)@`)
 	// withScheme matches the value of a header such as Authorization. Its groups are the scheme and
 	// the credentials.
 	withScheme = regexp.MustCompile(`^((?i:bearer|basic|token|bot|o?auth|(?:api-?)?key)) +(\S+)$`)
@@ -60,10 +61,10 @@ func (s *Secrets) AddSetting(name, value string) {
 		s.Add(m[1] + m[2])
 		s.Add(strings.NewReplacer(`\'`, `'`, `\\`, `\`).Replace(m[1] + m[2]))
 	}
-	// NATS and Sentry take their token in place of the user, which then looks random.
+	// NATS always takes a user without a password for a token. So does Sentry, whose token looks random.
 	for _, m := range loneUser.FindAllStringSubmatch(value, -1) {
-		if words.RandomValue.MatchString(m[1]) {
-			s.Add(m[1])
+		if m[1] == "nats" || words.RandomValue.MatchString(m[2]) {
+			s.Add(m[2])
 		}
 	}
 }
@@ -108,11 +109,12 @@ func (s *Secrets) addNamed(name, value string) {
 	}
 	s.Add(value)
 	// The items of a list, the lines of a private key and the values of cookies also occur one by one.
-	for _, item := range piecesOf(value, ",") {
+	for _, item := range piecesOf(value, ",;") {
 		if isCredential {
 			s.Add(strings.TrimSpace(item))
+			s.Add(strings.Trim(item, "\r\n\t \"'[]")) // The list may be in JSON.
 		}
-		for _, piece := range piecesOf(item, "\r\n ;=") {
+		for _, piece := range piecesOf(item, "\r\n =") {
 			if words.RandomValue.MatchString(piece) {
 				s.Add(piece)
 			}
