@@ -180,13 +180,15 @@ func (d *description) inspect(name, value string) {
 	}
 }
 
-// inspectHeader records each word in the value of a compared header that has a random code in it.
-// Like a part of the URL, such a word may be a secret whatever its name.
+// inspectHeader records each word in the value of a compared header that has a random code in it,
+// also without a name or punctuation around it, as in "id=CODE;". Like a part of the URL, such a word
+// may be a secret whatever its name.
 func (d *description) inspectHeader(value string) {
 	isCode := func(piece string) bool {
 		return words.RandomValue.MatchString(piece) && !words.PathWord.MatchString(piece)
 	}
-	for _, word := range strings.Fields(value) {
+	bare := strings.FieldsFunc(value, func(c rune) bool { return strings.ContainsRune(` ;,="`, c) })
+	for _, word := range append(strings.Fields(value), bare...) {
 		if slices.ContainsFunc(longPiece.FindAllString(word, -1), isCode) {
 			d.secrets = append(d.secrets, word)
 		}

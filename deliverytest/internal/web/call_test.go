@@ -35,6 +35,7 @@ func TestDescribe(t *testing.T) {
 		{"POST /2010-04-01/Accounts/AC12/Messages.json", "", "", `POST h/ID/Accounts/ID/Messages.json {"(path).1": "2010-04-01", "(path).3": "AC12"}`},
 		{"POST /files/e1.json", "On-Behalf-Of: acct_7\nUser-Agent: sdk/1\nX-Retry-Count: 2", "", `POST h/files/ID {"(path).2": "e1.json", "(header).On-Behalf-Of": "acct_7"}`},
 		{"POST /pay", "Authentication: Bearer k4Tn8Wq2\nX-Event: OrderWasPlaced", "", `POST h/pay {"(header).Authentication": "Bearer k4Tn8Wq2", "(header).X-Event": "OrderWasPlaced"}; k4Tn8Wq2`},
+		{"POST /pay", "X-Session: id=k4Tn8Wq2; v=1", "", `POST h/pay {"(header).X-Session": "id=k4Tn8Wq2; v=1"}; id=k4Tn8Wq2; k4Tn8Wq2`},
 		{"POST /bot12:AbC4dE/sendMessage?chat=7&text=a+b&k=s3cr3t", "", "", `POST h/ID/sendMessage {"(path).1": "bot12:AbC4dE", "(query).chat": "7", "(query).k": "s3cr3t", "(query).text": "a b"}; bot12:AbC4dE s3cr3t`},
 		{"POST /charges/vlnaunotzjdr", "", "", `POST h/charges/ID {"(path).2": "vlnaunotzjdr"}; vlnaunotzjdr`},
 		{"POST /?api_key=plain", "", "", `POST h {"(query).api_key": "xxxxx", "(query).api_key.(secret)": "xxxxx"}; plain`},
