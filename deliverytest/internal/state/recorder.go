@@ -204,19 +204,21 @@ func (rec Recorder) Diff(f *GoldenFile, snap Snapshot) []Difference {
 		return nil
 	}
 	// f may come from a machine with other secrets, such as a password in a .env file that is also
-	// the name of a table. A text is hidden here too if that brings snap closer to f.
+	// the name of a table. One text is hidden here too if that brings snap closer to f. A second text
+	// would let a wrong name pass for the first.
 	for _, text := range hiddenInNames(f.entries, rec.Secrets.hideAll(snap.unfolded())) {
 		other := rec
 		other.Secrets = rec.Secrets.plus(text)
 		if fewer := other.diff(f, snap); len(fewer) < len(differences) {
-			rec, differences = other, fewer
+			differences = fewer
 		}
 	}
 	return differences
 }
 
 // hiddenInNames returns the sorted texts that, in place of [Hidden], turn a name of a source or field
-// that only stored has into a name that only got has.
+// that only stored has into a name that only got has. There are none if a name in got already
+// hides a secret of this machine.
 func hiddenInNames(stored, got Snapshot) []string {
 	namesOf := func(snap Snapshot) (names map[string]bool) {
 		for _, e := range snap {
@@ -228,6 +230,11 @@ func hiddenInNames(stored, got Snapshot) []string {
 		return names
 	}
 	storedNames, gotNames := namesOf(stored), namesOf(got)
+	for name := range gotNames {
+		if strings.Contains(name, Hidden) {
+			return nil
+		}
+	}
 	var texts map[string]bool
 	for hidden := range storedNames {
 		start, count := strings.Index(hidden, Hidden), strings.Count(hidden, Hidden)

@@ -138,6 +138,20 @@ func TestGoldenFileOnAnotherMachine(t *testing.T) {
 	}
 }
 
+// TestHiddenNameStandsForOneText renames one of two topics whose names hide the same password.
+func TestHiddenNameStandsForOneText(t *testing.T) {
+	with := func(env []string, topic string) execution {
+		return execution{at: time.Now(), env: env, runs: constant(`publish:inventory.counted {"id": 1}`, "publish:"+topic+` {"id": 1}`)}
+	}
+	password := []string{"DB_PASSWORD=inventory"}
+	file := with(password, "inventory.reserved").record()
+	for _, env := range [][]string{password, nil} {
+		if with(env, "inventory.reserved").check(t, file) != "" || with(env, "warehouse.reserved").check(t, file) == "" {
+			t.Errorf("with %q, the right topic fails or the wrong topic passes", env)
+		}
+	}
+}
+
 func TestGoldenFileHasNoLargeValue(t *testing.T) {
 	filler := strings.Repeat("some words ", 4000)
 	items := `[` + strings.Repeat(`{"sku": "tea"}, `, 2000) + `{}]`
