@@ -42,6 +42,20 @@ func (rec Recorder) IsFit(f *GoldenFile) bool {
 func (rec Recorder) Unknown(f *GoldenFile) Filter {
 	hidden := *f
 	hidden.entries = rec.Secrets.hideAll(f.entries)
+	// An unchanged table may be listed under a name that hides another machine's secret. Each table
+	// that fits the name then counts as known, so that a write to it does not pass as a new table.
+	hidden.unchanged = slices.Clone(f.unchanged)
+	var tables []string
+	for table := range rec.Seed {
+		tables = append(tables, rec.Secrets.Hide(table))
+	}
+	for _, stored := range f.unchanged {
+		for _, table := range tables {
+			if Matches(stored, table) && !slices.Contains(tables, stored) && !hidden.entries.Has(table) {
+				hidden.unchanged = append(hidden.unchanged, table)
+			}
+		}
+	}
 	isUnknown := hidden.Unknown()
 	return func(source, field string) bool { return isUnknown(rec.Secrets.Hide(source), rec.Secrets.Hide(field)) }
 }

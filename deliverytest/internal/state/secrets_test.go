@@ -152,6 +152,21 @@ func TestHiddenNameStandsForOneText(t *testing.T) {
 	}
 }
 
+// TestUnchangedTableWithHiddenName starts to write to a table that the file lists as "xxxxx".
+func TestUnchangedTableWithHiddenName(t *testing.T) {
+	with := func(env []string, more ...string) execution {
+		seed := map[string][]string{"orders": nil, "inventory": nil}
+		return execution{at: time.Now(), env: env, seed: seed, runs: constant(append(more, `orders {"id": 1}`)...)}
+	}
+	password := []string{"DB_PASSWORD=inventory"}
+	file := with(password).record()
+	for _, env := range [][]string{password, nil} {
+		if with(env).check(t, file) != "" || with(env, `inventory {"count": 0}`).check(t, file) == "" {
+			t.Errorf("with %q, the right state fails or the write passes", env)
+		}
+	}
+}
+
 func TestGoldenFileHasNoLargeValue(t *testing.T) {
 	filler := strings.Repeat("some words ", 4000)
 	items := `[` + strings.Repeat(`{"sku": "tea"}, `, 2000) + `{}]`
