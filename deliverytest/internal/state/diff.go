@@ -63,11 +63,16 @@ func (d Difference) Excess() float64 {
 
 // Pattern returns the pattern that a test would list in Service.Ignore to leave d out of
 // comparisons, such as "orders.status". If a part of the field's name looks generated, as the members
-// of a sorted set may, the pattern ends before that part, because the next run will have another.
+// of a sorted set may, the next run will have another. The pattern then has a star in its place if
+// the name ends in a fixed word, and otherwise ends before that part.
 func (d Difference) Pattern() string {
 	names := strings.Split(d.Field, ".")
 	if i := slices.IndexFunc(names, words.GeneratedName.MatchString); i >= 0 {
+		last := names[len(names)-1]
 		names = names[:i]
+		if words.PathWord.MatchString(last) && !words.GeneratedName.MatchString(last) {
+			names = append(names, "*", last)
+		}
 	}
 	return strings.TrimSuffix(d.Source+"."+strings.Join(names, "."), ".")
 }
