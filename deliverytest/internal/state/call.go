@@ -89,7 +89,7 @@ func (q Request) entry(isData func(string) bool) Entry {
 		isHeader := strings.HasPrefix(name, headerPrefix)
 		if isHeader && isSecretName(strings.TrimPrefix(name, headerPrefix)) {
 			secrets[name+secretField] = q.checksum([]string{unquote(literal)})
-			delete(row, name)
+			row[name] = Quote(Hidden)
 			continue
 		}
 		if len(volatile) == 0 || isFolded(literal) {

@@ -135,7 +135,8 @@ func ownPlaceholder(p *part) string { return p.placeholder }
 
 // split splits each value in snap into IDs, times and plain text, and gives each generated ID its
 // placeholder, such as <new orders.id>. It drops the message headers that are not known to be the
-// same in every fault-free run.
+// same in every fault-free run. If such a header is always sent in an HTTP call, only its value is
+// dropped, and becomes [Hidden].
 func (ph *Placeholders) split(snap Snapshot) []splitEntry {
 	ph.mu.RLock()
 	defer ph.mu.RUnlock()
@@ -145,10 +146,15 @@ func (ph *Placeholders) split(snap Snapshot) []splitEntry {
 // splitLocked is [Placeholders.split] for a caller that already holds ph.mu.
 func (ph *Placeholders) splitLocked(snap Snapshot) (rows []splitEntry) {
 	for _, e := range snap.Without(func(source, name string) bool {
-		return isOptional(name) && !ph.fields[source+"."+name].isStableHeader
+		f := ph.fields[source+"."+name]
+		return isOptional(name) && !f.isStableHeader && !f.isAlwaysSent
 	}).withoutReplaced() {
 		all := map[string][]part{}
 		for name, literal := range e.Row {
+			if isOptional(name) && !ph.fields[e.Source+"."+name].isStableHeader {
+				e.Row[name] = Quote(Hidden)
+				continue
+			}
 			if ph.isConstant(e, name) {
 				continue
 			}

@@ -102,8 +102,11 @@ type fieldProfile struct {
 	// slightly between fault-free runs.
 	amounts []amountRange
 	// isStableHeader is true for a header or a secret's checksum that all fault-free runs agree on,
-	// apart from any time in it. Other headers, such as trace IDs, are not compared.
+	// apart from any time in it. The values of other headers, such as trace IDs, are not compared.
 	isStableHeader bool
+	// isAlwaysSent is true for a header that equally many HTTP calls have in all fault-free runs. A
+	// call must have such a header, even if its value is not compared.
+	isAlwaysSent bool
 }
 
 // An amountRange holds the accepted values of a number that depends slightly on the current time,
@@ -245,6 +248,8 @@ func (ph *Placeholders) Learn(first, other []Snapshot) {
 			}
 			f.isStableHeader = (f.isStableHeader || !isKnown) && len(differing) == 0 &&
 				!slices.ContainsFunc(sortedKeys(a[field]), hasNewID)
+			f.isAlwaysSent = (f.isAlwaysSent || !isKnown) && a[field].size() == b[field].size() &&
+				strings.HasPrefix(field, CallPrefix) && !strings.HasSuffix(field, secretField)
 		case a[field].size() == b[field].size():
 			// Learn how the field varies only if both runs have equally many values in it.
 			// Otherwise the values may differ because one run lacks a row, and not because they are

@@ -45,7 +45,7 @@ func TestDescribe(t *testing.T) {
 		{"POST /pay", "X-Request-Id: r", `{"a": {"idempotency_key": "k", "grant_type": "password"}}`, `POST h/pay {"a.grant_type": "password", "a.idempotency_key": "k"}`},
 		{"POST /pay", "", `{"idempotency_key": "k", "grant_type": "promotion"}`, `key k POST h/pay {"grant_type": "promotion", "idempotency_key": "k"}`},
 		{"POST /pay", "Authorization: Bearer abcdef", `{"copy": "is abcdef", "card_token": "o-1", "token": "` + id + `"}`,
-			`POST h/pay {"card_token": "o-1", "copy": "is xxxxx", "token": "` + id + `", "(header).Authorization.(secret)": "xxxxx", "copy.(secret)": "xxxxx"}; ` + id + ` abcdef o-1`},
+			`POST h/pay {"card_token": "o-1", "copy": "is xxxxx", "token": "` + id + `", "(header).Authorization": "xxxxx", "(header).Authorization.(secret)": "xxxxx", "copy.(secret)": "xxxxx"}; ` + id + ` abcdef o-1`},
 		{"POST /pay", "", `{"credentials": {"value": "first1"}, "authKey": "second2", "back": "http://a/?token=third3"}`,
 			`POST h/pay {"authKey": "second2", "back": "http://a/?token=xxxxx", "credentials.value": "first1", "back.(secret)": "xxxxx"}; first1 second2 third3`},
 		{"POST /pay", form, `token_amount=5&data={"api_key":"first1"}`, `POST h/pay {"data.(encoding)": "string", "data.api_key": "first1", "token_amount": "5"}; first1`},
