@@ -20,13 +20,18 @@ type status int
 
 func (s status) Error() string { return fmt.Sprint("status ", int(s)) }
 
-func request(ctx context.Context, method, url, key, body string) error {
+// request sends a request. The elements of headers have the form NAME=VALUE.
+func request(ctx context.Context, method, url, key, body string, headers ...string) error {
 	r, err := http.NewRequestWithContext(ctx, method, url, strings.NewReader(body))
 	if err != nil {
 		return err
 	}
 	if key != "" {
 		r.Header.Set("Idempotency-Key", key)
+	}
+	for _, header := range headers {
+		name, value, _ := strings.Cut(header, "=")
+		r.Header.Set(name, value)
 	}
 	response, err := http.DefaultClient.Do(r)
 	if err != nil {
@@ -82,6 +87,18 @@ func httpCases() []testCase {
 	put := func(ctx context.Context, _ *app, url string, e event) error {
 		return request(ctx, "PUT", url+"/accounts/"+e.Account, "", e.Status)
 	}
+	// forTenants sends the same request for two tenants. The flaw drops the error of the first.
+	forTenants := func(dropsError bool) caller {
+		return func(ctx context.Context, _ *app, url string, e event) error {
+			put := func(tenant string) error {
+				return request(ctx, "PUT", url+"/status", "", e.Status, "X-Tenant="+tenant, "X-Mac="+rand.Text())
+			}
+			if err := put("north"); err != nil && !dropsError {
+				return err
+			}
+			return put("south")
+		}
+	}
 	// refusesCopies knows a debit by its body, as a provider with a unique reference does.
 	refusesCopies := func(p *deliverytest.Process) http.Handler {
 		seen := deliverytest.State(p, "seen", func() map[string]bool { return map[string]bool{} }, func(map[string]bool) bool { return true })
@@ -114,6 +131,9 @@ func httpCases() []testCase {
 		}))},
 		{name: "httpPut", test: messages(calling(nil, put))},
 		{name: "httpStalePut", only: firstMessage + "^late_duplicate", fails: `PUT bank/accounts/ann also takes effect with \{"body": "open"`, test: messages(calling(nil, put), first, second)},
+		{name: "httpTenants", test: messages(calling(nil, forTenants(false)))},
+		{name: "httpLostTenant", only: firstMessage + "^failure_at_PUT", fails: `X-Tenant.\(replaced\).0 [^\n]*got no value, want "north"`,
+			test: messages(calling(nil, forTenants(true)))},
 		{name: "httpRead", test: messages(calling(nil, func(ctx context.Context, _ *app, url string, e event) error {
 			return request(ctx, "GET", url+"/rates/"+rand.Text()+"1", "", "")
 		}))},

@@ -64,12 +64,14 @@ func RequestRow(url, headers map[string]string, body []byte) Row {
 }
 
 // Calls converts the service's HTTP requests to entries of the run's final state, one for each
-// request that no later request has replaced. A volatile value that also occurs in the test's
-// messages or in the tables is ordinary data, and is kept in a body or URL.
+// request that no later request has replaced; see also [Snapshot.keepReplaced]. A volatile value
+// that also occurs in the test's messages or in the tables is ordinary data, and is kept in a body
+// or URL.
 func Calls(requests []Request, messages []string, tables map[string][]string) (entries Snapshot) {
 	for _, q := range requests {
 		entries = append(entries, q.entry(func(text string) bool { return IsKnown(text, messages, tables) }))
 	}
+	entries.keepReplaced()
 	return entries.withoutReplaced()
 }
 
@@ -144,22 +146,28 @@ func (q Request) checksum(secrets []string) string {
 // isQueryField reports whether a field of an HTTP call holds a parameter of the URL's query.
 func isQueryField(name string) bool { return strings.HasPrefix(name, "(query).") }
 
-// withoutReplaced returns snap without each HTTP call that a later call replaces. The two have the
-// same [Entry.Resource], and the same checksums of the tokens in their queries, if they have any.
+// resource returns a text that is equal for two HTTP calls if the later one replaces the earlier one.
+// The two have the same [Entry.Resource], and the same checksums of the tokens in their queries, if
+// they have any. The result is "" for an entry that nothing replaces.
+func (e Entry) resource() string {
+	if e.Resource == "" {
+		return ""
+	}
+	tokens := Row{}
+	for name, literal := range e.Row {
+		if isQueryField(name) && isSecretField(e.Source, name) {
+			tokens[name] = literal
+		}
+	}
+	return e.Resource + tokens.String()
+}
+
+// withoutReplaced returns snap without each HTTP call that a later call replaces.
 func (snap Snapshot) withoutReplaced() (rest Snapshot) {
 	resources := make([]string, len(snap))
 	last := map[string]int{}
 	for i, e := range snap {
-		if e.Resource == "" {
-			continue
-		}
-		tokens := Row{}
-		for name, literal := range e.Row {
-			if isQueryField(name) && isSecretField(e.Source, name) {
-				tokens[name] = literal
-			}
-		}
-		resources[i] = e.Resource + tokens.String()
+		resources[i] = e.resource()
 		last[resources[i]] = i
 	}
 	for i, e := range snap {

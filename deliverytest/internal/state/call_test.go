@@ -40,3 +40,47 @@ func TestGoldenFileListsSignature(t *testing.T) {
 		}
 	}
 }
+
+// TestReplacedCalls compares lists of PUT requests to one URL. Each is written as HEADER=VALUE:PRICE.
+// In a value, $ stands for a code that is new in each request, and @ for the current time.
+func TestReplacedCalls(t *testing.T) {
+	var sent int
+	puts := func(list string) Snapshot {
+		var requests []Request
+		now := time.Now()
+		for _, text := range strings.Fields(list) {
+			sent++
+			header, price, _ := strings.Cut(text, ":")
+			name, value, _ := strings.Cut(header, "=")
+			at := now.Add(time.Duration(sent) * time.Microsecond).Format(time.RFC3339Nano)
+			value = strings.NewReplacer("$", fmt.Sprint("k4Tn", sent, "Wq"), "@", at).Replace(value)
+			row := RequestRow(nil, map[string]string{name: value}, []byte(`{"sku": "tea", "price": `+price+`}`))
+			requests = append(requests, Request{Name: "PUT h/price", Resource: "h/price?", Row: row})
+		}
+		return Calls(requests, nil, nil).At(clockAt(now))
+	}
+	const source = "call:PUT h/price"
+	for _, c := range []struct{ want, got, ignored, pattern string }{
+		{want: "T=a:1 T=b:1", got: "T=a:1 T=a:1 T=b:1 T=a:1 T=b:1"},
+		{want: "T=a:1 T=b:1", got: "T=b:1", pattern: "(header).T.(replaced)"},
+		{want: "T=a:1 T=b:1 T=a:2 T=b:2", got: "T=a:1 T=b:1 T=b:2", pattern: "(header).T.(replaced)"},
+		{want: "T=a:1 T=b:1", got: "T=a:2 T=b:1", ignored: "price"},
+		{want: "T=a:1 T=b:1", got: "T=b:1", ignored: "(header).T.(replaced)"},
+		{want: "T=a:1 T=b:1", got: "T=a:1", ignored: "(header).T.(replaced)", pattern: "(header).T"},
+		{want: "Event=e1:1 Event=e2:2", got: "Event=e1:1 Event=e2:2 Event=e1:1", pattern: "(header).Event"},
+		{want: "Salt=$:1 Salt=$:2", got: "Salt=$:2 Salt=$:2"},
+		{want: "Sent=@:1 Sent=@:2", got: "Sent=@:2 Sent=@:2"},
+		{want: "If-Match=a:1 If-Match=b:3", got: "If-Match=a:2 If-Match=b:3"},
+	} {
+		want, ph := puts(c.want), NewPlaceholders(nil, "")
+		ph.Learn([]Snapshot{want}, []Snapshot{puts(c.want)})
+		ignores := Patterns([]string{source + "." + c.ignored})
+		got := ph.Diff(want.Without(ignores), puts(c.got).Without(ignores))
+		if (len(got) == 0) != (c.pattern == "") || len(got) > 0 && got[0].Pattern() != source+"."+c.pattern {
+			t.Errorf("%+v: got the differences %q", c, names(got))
+		}
+		if file := (Recorder{ph, nil, ignores, new(Secrets)}).Record(want).Encode(); strings.Contains(string(file), replacedField) {
+			t.Errorf("the golden file has a replaced call:\n%s", file)
+		}
+	}
+}

@@ -64,8 +64,13 @@ func (d Difference) Excess() float64 {
 // Pattern returns the pattern that a test would list in Service.Ignore to leave d out of
 // comparisons, such as "orders.status". If a part of the field's name looks generated, as the members
 // of a sorted set may, the next run will have another. The pattern then has a star in its place if
-// the name ends in a fixed word, and otherwise ends before that part.
+// the name ends in a fixed word, and otherwise ends before that part. One pattern selects all
+// the replaced calls that a header separates.
 func (d Difference) Pattern() string {
+	if isReplacedField(d.Source, d.Field) {
+		header, _, _ := strings.Cut(d.Field, replacedField)
+		return d.Source + "." + header + replacedField
+	}
 	names := strings.Split(d.Field, ".")
 	if i := slices.IndexFunc(names, words.GeneratedName.MatchString); i >= 0 {
 		last := names[len(names)-1]

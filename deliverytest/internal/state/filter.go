@@ -15,11 +15,14 @@ type Filter func(source, field string) bool
 // Patterns returns a filter for the patterns of a test's Ignore list, which have the syntax of
 // [path.Match]. A pattern is matched against the name of a table or topic, such as "orders", and
 // against that name with a field, such as "orders.payload". It also selects all fields that are
-// nested in what it matches.
+// nested in what it matches, and the same fields of a replaced HTTP call.
 func Patterns(patterns []string) Filter {
 	return func(source, field string) bool {
 		if len(patterns) == 0 {
 			return false
+		}
+		if _, own, _ := cutReplaced(field); own != "" && Patterns(patterns)(source, own) {
+			return true
 		}
 		name := source
 		for _, part := range append(strings.Split(field, "."), "") {

@@ -147,6 +147,9 @@ func (ph *Placeholders) split(snap Snapshot) []splitEntry {
 func (ph *Placeholders) splitLocked(snap Snapshot) (rows []splitEntry) {
 	for _, e := range snap.Without(func(source, name string) bool {
 		f := ph.fields[source+"."+name]
+		if header, _, isReplaced := cutReplaced(name); isReplaced {
+			return !f.isStableHeader || !ph.fields[source+"."+header].isStableHeader
+		}
 		return isOptional(name) && !f.isStableHeader && !f.isAlwaysSent
 	}).withoutReplaced() {
 		all := map[string][]part{}

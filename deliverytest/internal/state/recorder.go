@@ -83,7 +83,7 @@ func (rec Recorder) asStored(want, got Snapshot) Snapshot {
 
 // Record returns the golden file for snap, the final state of a fault-free run.
 func (rec Recorder) Record(snap Snapshot) *GoldenFile {
-	rows := rec.split(snap.unfolded().Without(rec.Ignored, isSecretField))
+	rows := rec.split(snap.unfolded().Without(rec.Ignored, isSecretField, isReplacedField))
 	matchTimes(rows, nil)
 	places := rec.uuidNames(rows)
 	rendered := render(rows, func(p *part) string {
@@ -274,7 +274,7 @@ func (rec Recorder) diff(f *GoldenFile, snap Snapshot) []Difference {
 	}
 	clock := snap[0].Clock
 	translate := func(snap Snapshot) (_, _ Snapshot) {
-		snap = snap.unfolded().Without(rec.Ignored, isSecretField, rec.Unknown(f), unknown)
+		snap = snap.unfolded().Without(rec.Ignored, isSecretField, isReplacedField, rec.Unknown(f), unknown)
 		if f.Version == 1 {
 			return withoutLarge(want), rec.asStored(want, rec.asVersion1(want, snap))
 		}
