@@ -121,7 +121,8 @@ func (p *Process) Step(name string, call func() error) error {
 //
 //   - GET, HEAD and OPTIONS requests never count. Nor does an OAuth request with a grant_type.
 //   - Requests with the same idempotency key count once.
-//   - Of several PUT or DELETE requests to one URL, only the last request counts.
+//   - Of several PUT or DELETE requests to one URL, only the last request counts. If they differ
+//     in a header, which may name a tenant, so does the last request with each value of that header.
 //   - A request that a program makes as it starts or stops does not count, and gets no faults.
 //
 // A request after SIGTERM still counts if the program also makes that request for a message. It
@@ -132,9 +133,9 @@ func (p *Process) Step(name string, call func() error) error {
 //
 // A header, token or signature is compared only if all fault-free runs agree on its value. If they
 // agree on a token in the query, URLs with different tokens count as different URLs. All tokens and
-// cookies that a stub has issued count as equal, so the service may renew them. The golden file
-// does not list tokens and signatures, so it does not show that a request has lost its signature.
-// To check that, let handler reject a request without a valid signature.
+// cookies that a stub has issued count as equal, so the service may renew them. A header that
+// all fault-free runs send must be present, even if its value differs, and the golden file lists it
+// as xxxxx. To check the value of a signature, let handler verify it.
 //
 // Idempotency keys and transport headers are never compared. Transport headers include User-Agent,
 // Content-Type, trace IDs, request IDs and counts of retries. A second request that differs from

@@ -126,7 +126,7 @@ const advanceTransactions = `DO $$ BEGIN WHILE txid_current() < 2000 LOOP SET LO
 func parse(address string) (*server, error) {
 	u, err := url.Parse(address)
 	if err != nil || u.Scheme != "postgres" && u.Scheme != "postgresql" {
-		return nil, errors.New("must have the form postgres://USER:PASSWORD@HOST:PORT/DATABASE")
+		return nil, errors.New("must have the form postgres://LOGIN@HOST:PORT/DATABASE, where LOGIN is USER:PASSWORD")
 	}
 	query := u.Query()
 	if mode := query.Get("sslmode"); mode == "require" || strings.HasPrefix(mode, "verify") {
