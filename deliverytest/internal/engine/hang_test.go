@@ -66,6 +66,16 @@ func TestHangs(t *testing.T) {
 			fails: []string{"crash: missing publish:credited"},
 		},
 		{
+			// The timeout equals a quarter of the test's Timeout, and must end before the crash each time.
+			name: "a request takes a timeout of five seconds for a success", method: plan.Requests, only: "crash at publish",
+			service: server(func(a *app, e event) error {
+				err := addCents(a.db, e)
+				within(a, 5*time.Second+time.Millisecond, func() error { return a.announce(e.ID) })
+				return err
+			}, 0, nil),
+			fails: []string{"crash: missing publish:credited"},
+		},
+		{
 			// If the retry got through, the acknowledgement would follow an insert, and hide the bug.
 			name: "a retry of the operation that hangs", only: "crash at INSERT",
 			service: consumer(func(a *app, m received) {

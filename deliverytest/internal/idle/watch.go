@@ -135,8 +135,9 @@ func (w *Watch) HangTime(hang fault.Hang, o op.Operation) time.Duration {
 		return 0
 	case o.Kind == op.Publish:
 		// Hold back a publish for longer than other operations, to expose a program that stops
-		// waiting for the broker's confirmation and treats the publish as successful.
-		return max(w.Timeout/4, w.AckDelay*3/2)
+		// waiting for the broker's confirmation and treats the publish as successful. The time is not
+		// round, so that chance does not decide whether a timeout of five seconds ends first.
+		return max(w.Timeout/4+2*Reaction, w.AckDelay*3/2)
 	}
 	return w.AckDelay*3/2 + Reaction
 }
