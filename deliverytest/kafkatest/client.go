@@ -3,7 +3,6 @@ package kafkatest
 import (
 	"context"
 	"errors"
-	"fmt"
 	"maps"
 	"net"
 	"slices"
@@ -40,6 +39,9 @@ type client struct {
 	// rebalancing holds the names of the consumer groups that the process must join again because
 	// of an injected rebalance.
 	rebalancing map[string]bool
+
+	// expectsNoCommits is true if the process keeps its offsets by itself; see [op.Committer].
+	expectsNoCommits bool
 }
 
 // A member identifies one consumer in a Kafka consumer group.
@@ -90,7 +92,7 @@ func (c *client) missing(topic string) (string, error) {
 	return "", nil
 }
 
-// send produces the test's message m with the given body, and records the new end of the topic.
+// send produces the test's message m with the given body.
 func (c *client) send(m Message, body string) error {
 	record := &kgo.Record{Topic: m.Topic, Value: []byte(body)}
 	if m.Key != "" {
@@ -99,15 +101,7 @@ func (c *client) send(m Message, body string) error {
 	for _, name := range slices.Sorted(maps.Keys(m.Headers)) {
 		record.Headers = append(record.Headers, kgo.RecordHeader{Key: name, Value: []byte(m.Headers[name])})
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), requestTimeout)
-	defer cancel()
-	if err := c.admin.ProduceSync(ctx, record).FirstErr(); err != nil {
-		return fmt.Errorf("producing to %s: %w", m.Topic, err)
-	}
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.ends[m.Topic] = max(c.ends[m.Topic], record.Offset+1)
-	return nil
+	return c.append(record)
 }
 
 // Unacknowledged implements [op.Consumer]. It returns what the process still has to do, such as
@@ -119,10 +113,13 @@ func (c *client) Unacknowledged() (string, error) {
 	for _, topic := range slices.Sorted(maps.Keys(c.ends)) {
 		hasGroup := false
 		for s, offset := range c.commits {
-			if s.topic == topic && offset < c.ends[topic] {
+			if s.topic != topic || c.expectsNoCommits {
+				continue
+			}
+			if offset < c.ends[topic] {
 				return "commit its offset in the topic " + topic, nil
 			}
-			hasGroup = hasGroup || s.topic == topic
+			hasGroup = true
 		}
 		offset, reads := c.fetched[topic]
 		// isAway is true if the process has not yet fetched a topic that the test sends to. Even
@@ -135,6 +132,25 @@ func (c *client) Unacknowledged() (string, error) {
 		}
 	}
 	return "", nil
+}
+
+var _ op.Committer = (*client)(nil)
+
+func (c *client) HasReadWithoutCommit() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for s, offset := range c.commits {
+		if offset > 0 || c.fetched[s.topic] < c.ends[s.topic] {
+			return false
+		}
+	}
+	return len(c.commits) > 0
+}
+
+func (c *client) ExpectNoCommits() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.expectsNoCommits = true
 }
 
 // Expire implements [op.Consumer]. It does nothing, because Kafka has no timeout for a message: a

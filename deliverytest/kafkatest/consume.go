@@ -14,13 +14,16 @@ import (
 
 // This file handles the requests of a consumer: fetches, joins, heartbeats and offset commits.
 
-// noteFetch records the offset that a fetch request asks for in each topic.
+// noteFetch records the offset that a fetch request asks for in each topic. Only partition 0 holds
+// records.
 func (c *client) noteFetch(request *kmsg.FetchRequest) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, t := range request.Topics {
 		for _, p := range t.Partitions {
-			c.fetched[c.nameOf(t.Topic, t.TopicID)] = p.FetchOffset
+			if p.Partition == 0 {
+				c.fetched[c.nameOf(t.Topic, t.TopicID)] = p.FetchOffset
+			}
 		}
 	}
 }
@@ -117,8 +120,14 @@ func (c *client) heartbeat(x *exchange, request *kmsg.HeartbeatRequest) ([]byte,
 
 // startAtFirst changes an OffsetFetch response so that a consumer group without a committed offset
 // starts at offset 0, like a group that has run before. Otherwise a client that starts at the
-// newest offset by default would skip a message after its first crash.
-func startAtFirst(r *kmsg.OffsetFetchResponse) {
+// newest offset by default would skip a message after its first crash. A group that never commits
+// has no offset in production either.
+func (c *client) startAtFirst(r *kmsg.OffsetFetchResponse) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.expectsNoCommits {
+		return
+	}
 	for _, t := range r.Topics {
 		for i := range t.Partitions {
 			t.Partitions[i].Offset = max(t.Partitions[i].Offset, 0)
@@ -143,6 +152,9 @@ func (c *client) commit(x *exchange, request *kmsg.OffsetCommitRequest) ([]byte,
 	c.mu.Lock()
 	for _, t := range request.Topics {
 		for _, p := range t.Partitions {
+			if p.Partition != 0 {
+				continue
+			}
 			topic := c.nameOf(t.Topic, t.TopicID)
 			offsets[topic] = p.Offset
 			switch {
@@ -171,8 +183,9 @@ func (c *client) commit(x *exchange, request *kmsg.OffsetCommitRequest) ([]byte,
 			hasFailed := slices.ContainsFunc(t.Partitions, func(p kmsg.OffsetCommitResponseTopicPartition) bool {
 				return p.ErrorCode != 0
 			})
-			if topic := c.nameOf(t.Topic, t.TopicID); !hasFailed {
-				c.commits[subscription{request.Group, topic}] = offsets[topic]
+			topic := c.nameOf(t.Topic, t.TopicID)
+			if offset, isCommitted := offsets[topic]; isCommitted && !hasFailed {
+				c.commits[subscription{request.Group, topic}] = offset
 			}
 		}
 	})

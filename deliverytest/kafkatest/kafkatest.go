@@ -11,7 +11,14 @@
 //	},
 //
 // Each run has its own empty broker. The broker is kfake, and runs inside the test process. Each
-// topic has one partition, and each consumer group starts at the topic's first message.
+// consumer group starts at a topic's first message.
+//
+// A topic has one partition, except in the scenarios "partitions" and "slow partition". There, each
+// topic that the service publishes to has about 100, unless the service creates it with one.
+//
+// If a consumer group stores a message but commits no offset within the Timeout, the test assumes that
+// the program keeps its offsets in its database. Such a group has no committed offset to start at, and a
+// message counts as handled after two seconds of silence, or a tenth of the Timeout if you have set one.
 //
 // The final state shows a published message with its topic, key, headers and body. A header with a
 // name such as id, message-id or event_id is shown as the message's ID.

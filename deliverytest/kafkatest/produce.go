@@ -20,6 +20,9 @@ type publish struct {
 	// Message holds the record's topic, key, headers and value, as the final state shows them.
 	op.Message
 
+	// record is the record as the client has sent it.
+	record *kgo.Record
+
 	// name identifies the publish in scenario names and error messages, such as "publish orders".
 	name op.Name
 
@@ -114,6 +117,9 @@ func (p *publish) advice() string {
 // store forwards a produce request to kfake, notes in publishes which records kfake has stored, and
 // returns the response for the client.
 func (c *client) store(x *exchange, request *kmsg.ProduceRequest, publishes []*publish) ([]byte, error) {
+	if c.partitions > 0 {
+		return fakeResponse(x, request, 0), c.storeInFirstPartition(publishes)
+	}
 	restore, err := c.divert(request, publishes)
 	if err != nil {
 		c.gate.Refuse(err.Error())
@@ -130,6 +136,8 @@ func (c *client) decode(request *kmsg.ProduceRequest) (publishes []*publish, err
 	for _, t := range request.Topics {
 		c.mu.Lock()
 		topic := c.nameOf(t.Topic, t.TopicID)
+		// The test may have created the topic with many partitions before the service asked for one.
+		isSingle := c.isSingle[topic]
 		c.mu.Unlock()
 		for _, p := range t.Partitions {
 			batch, _ := kgo.ProcessFetchPartition(kgo.ProcessFetchPartitionOpts{Topic: topic},
@@ -142,8 +150,11 @@ func (c *client) decode(request *kmsg.ProduceRequest) (publishes []*publish, err
 				for _, h := range record.Headers {
 					headers = append(headers, op.Header{Name: h.Key, Value: string(h.Value)})
 				}
-				m := op.Message{Topic: topic, Key: string(record.Key), Body: record.Value}.WithHeaders(headers)
-				publishes = append(publishes, &publish{Message: m, isStopped: op.Stops(c.gate, topic)})
+				m := op.Message{Topic: topic, Key: string(record.Key), Body: record.Value, HasPartition: true}.WithHeaders(headers)
+				if !isSingle {
+					m.Partition = int(p.Partition)
+				}
+				publishes = append(publishes, &publish{Message: m, record: record, isStopped: op.Stops(c.gate, topic)})
 			}
 		}
 	}

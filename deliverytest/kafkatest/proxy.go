@@ -204,19 +204,13 @@ func (c *client) respond(x *exchange) ([]byte, error) {
 			}
 		})
 	case *kmsg.CreateTopicsRequest:
-		for i := range request.Topics {
-			t := &request.Topics[i]
-			t.NumPartitions = 1
-			t.ReplicationFactor = 1
-			t.ReplicaAssignment = nil
-			t.Configs = nil
-		}
+		c.adaptTopics(request)
 	case *kmsg.JoinGroupRequest:
 		return c.join(x, request)
 	case *kmsg.HeartbeatRequest:
 		return c.heartbeat(x, request)
 	case *kmsg.OffsetFetchRequest:
-		return forwardAndEdit(x, func(r *kmsg.OffsetFetchResponse) { startAtFirst(r) })
+		return forwardAndEdit(x, c.startAtFirst)
 	case *kmsg.SASLHandshakeRequest:
 		return c.refuse("SASL")
 	case *kmsg.ConsumerGroupHeartbeatRequest, *kmsg.ShareGroupHeartbeatRequest:
@@ -227,6 +221,21 @@ func (c *client) respond(x *exchange) ([]byte, error) {
 		}
 	}
 	return x.forward()
+}
+
+// adaptTopics changes a CreateTopics request to fit the test's cluster, and records which topics the
+// service wants to have one partition.
+func (c *client) adaptTopics(request *kmsg.CreateTopicsRequest) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for i := range request.Topics {
+		t := &request.Topics[i]
+		c.isSingle[t.Topic] = t.NumPartitions == 1 || len(t.ReplicaAssignment) == 1
+		t.NumPartitions = c.partitionsOf(t.Topic)
+		t.ReplicationFactor = 1
+		t.ReplicaAssignment = nil
+		t.Configs = nil
+	}
 }
 
 // refuse ends the run because a client has asked for the unsupported feature what. Its results make

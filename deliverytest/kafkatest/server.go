@@ -53,6 +53,9 @@ type server struct {
 
 	// isCreated holds the names of the topics that are known to exist.
 	isCreated map[string]bool
+
+	// spreading is set in a run whose topics have many partitions.
+	spreading
 }
 
 // A subscription is a consumer group's subscription to one topic.
@@ -64,12 +67,12 @@ type subscription struct {
 	topic string
 }
 
-// A position identifies a record in the cluster. Each topic has only one partition.
+// A position identifies a record in the cluster. All records of a topic are in partition 0.
 type position struct {
 	// topic is the name of the record's topic.
 	topic string
 
-	// offset is the record's offset in the topic's only partition.
+	// offset is the record's offset in partition 0.
 	offset int64
 }
 
@@ -83,6 +86,7 @@ func open() (op.Server, error) {
 		commits:        map[subscription]int64{},
 		topics:         map[[16]byte]string{},
 		isCreated:      map[string]bool{},
+		spreading:      spreading{isSingle: map[string]bool{}},
 	}
 	var err error
 	s.cluster, err = kfake.NewCluster(
@@ -99,6 +103,7 @@ func open() (op.Server, error) {
 		kgo.DisableIdempotentWrite(),
 		kgo.MetadataMinAge(10*time.Millisecond),
 		kgo.ProducerLinger(0),
+		kgo.RecordPartitioner(kgo.ManualPartitioner()),
 		kgo.ProduceRequestTimeout(requestTimeout),
 		kgo.Dialer(func(context.Context, string, string) (net.Conn, error) { return s.listener.dial() }))
 	if err != nil {
@@ -125,13 +130,13 @@ func (s *server) Close() error {
 	return nil
 }
 
-// createTopics creates each of the named topics that does not exist yet, with one partition.
+// createTopics creates each of the named topics that does not exist yet.
 func (s *server) createTopics(names []string) error {
 	request := kmsg.NewPtrCreateTopicsRequest()
 	s.mu.Lock()
 	for _, name := range slices.Compact(slices.Sorted(slices.Values(names))) {
 		if !s.isCreated[name] {
-			topic := kmsg.CreateTopicsRequestTopic{Topic: name, NumPartitions: 1, ReplicationFactor: 1}
+			topic := kmsg.CreateTopicsRequestTopic{Topic: name, NumPartitions: s.partitionsOf(name), ReplicationFactor: 1}
 			request.Topics = append(request.Topics, topic)
 		}
 	}
@@ -153,6 +158,20 @@ func (s *server) createTopics(names []string) error {
 		}
 		s.isCreated[t.Topic] = true
 	}
+	return nil
+}
+
+// append stores a record in partition 0 with the test's own client, and records the new end of its
+// topic.
+func (s *server) append(record *kgo.Record) error {
+	ctx, cancel := context.WithTimeout(context.Background(), requestTimeout)
+	defer cancel()
+	if err := s.admin.ProduceSync(ctx, record).FirstErr(); err != nil {
+		return fmt.Errorf("producing to %s: %w", record.Topic, err)
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.ends[record.Topic] = max(s.ends[record.Topic], record.Offset+1)
 	return nil
 }
 

@@ -229,6 +229,20 @@ func (c *client) send(m Message, body string) (missing string, err error) {
 	return "", nil
 }
 
+// storageOf says how the server keeps a message that the test sends to subject.
+func (c *client) storageOf(subject string) (op.Storage, error) {
+	readers, err := c.readers()
+	i := slices.IndexFunc(readers, func(r reader) bool { return r.takes(subject) })
+	if err != nil || i < 0 {
+		return op.Unstored, err
+	}
+	streams, err := c.streams()
+	if slices.ContainsFunc(streams, func(s natsd.StreamDetail) bool { return s.Name == readers[i].Stream && c.isVolatile(s) }) {
+		return op.InMemory, err
+	}
+	return op.OnDisk, err
+}
+
 // sendDirectly publishes the test's message m with core NATS, for a process that subscribes without
 // a stream. If the process has no matching subscription, sendDirectly publishes nothing, and
 // returns what the process must do first, such as "subscribe to orders.new".
@@ -307,7 +321,7 @@ func (c *client) Restart(own int) (lost string, err error) {
 		c.mu.Lock()
 		isItsOwn := c.creators[s.Name] > own
 		c.mu.Unlock()
-		if isItsOwn && s.Config.Storage == natsd.MemoryStorage && !c.isReplicated(s.Name) && !strings.HasPrefix(s.Name, "KV_") {
+		if isItsOwn && c.isVolatile(s) && !strings.HasPrefix(s.Name, "KV_") {
 			lost += ", and forgets the stream " + s.Name
 			err = errors.Join(err, c.js.DeleteStream(context.Background(), s.Name))
 		}
@@ -319,6 +333,11 @@ func (c *client) Restart(own int) (lost string, err error) {
 		clear(c.testSequences) // A stream that is created again starts its sequence numbers at 1.
 	}
 	return lost, err
+}
+
+// isVolatile reports whether a restart of one server loses a stream.
+func (c *client) isVolatile(s natsd.StreamDetail) bool {
+	return s.Config.Storage == natsd.MemoryStorage && !c.isReplicated(s.Name)
 }
 
 // limitOf returns the MaxDeliver setting of the consumer that has delivered a message, given the

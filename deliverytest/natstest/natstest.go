@@ -76,6 +76,7 @@ func Stream(p *deliverytest.Process, name string, subjects ...string) {
 
 // A Message is a NATS message that the test sends to the service.
 //
+// Core NATS never delivers a message again, so only a message that a stream stores gets duplicates.
 // When the test sends a message twice, the duplicate stands for a redelivery. The duplicate
 // therefore arrives even if it has the header Nats-Msg-Id, and then has the same sequence number as
 // the first delivery.
@@ -101,6 +102,7 @@ func Sender(p *deliverytest.Process) deliverytest.Handler[Message] {
 			Topic: m.Subject, Body: m.Body,
 			Missing: func() (string, error) { return c.missing(m.Subject) },
 			Try:     func(body string) (string, error) { return c.send(m, body) },
+			Storage: func() (op.Storage, error) { return c.storageOf(m.Subject) },
 		})
 	}
 }

@@ -244,14 +244,39 @@ func (c *client) missing() string {
 var _ op.Restarter = (*client)(nil)
 
 // Restart implements [op.Restarter] for a simulated restart of the broker. It records that the
-// process must start its consumers again. A real restart would also delete the queues that are not
-// durable. Restart does not, because most such queues are deleted anyway when their consumers
-// disconnect.
-func (c *client) Restart(int) (string, error) {
+// process must start its consumers again, and drops the messages in each queue that is not durable.
+func (c *client) Restart(int) (lost string, err error) {
 	c.mu.Lock()
-	defer c.mu.Unlock()
 	clear(c.consumed)
-	return "", nil
+	c.mu.Unlock()
+	for _, name := range c.queueNames((*queue).isVolatile) {
+		dropped := 0
+		err := c.do(func(ch *amqp.Channel) (err error) {
+			dropped, err = ch.QueuePurge(c.prefix+name, false)
+			return err
+		})
+		if err != nil && !isNotFound(err) {
+			return "", err
+		}
+		if dropped > 0 {
+			lost += ", and forgets the messages in the queue " + name + ", which is not durable"
+			c.mu.Lock()
+			c.expect(-dropped)
+			c.mu.Unlock()
+		}
+	}
+	return lost, nil
+}
+
+// isVolatile reports whether q is consumed and outlasts its consumers, but not a restart of the broker.
+func (q *queue) isVolatile() bool { return q.isConsumed && !q.isDurable && !q.isPrivate }
+
+// storage says how the broker keeps the test's messages; see [op.Delivery.Storage].
+func (c *client) storage() op.Storage {
+	if len(c.queueNames((*queue).isVolatile)) > 0 {
+		return op.InMemory
+	}
+	return op.OnDisk
 }
 
 // send publishes the test's message m with the given body, as [op.Delivery.Try] does. If the

@@ -28,8 +28,8 @@
 // header with a name such as id, message-id or event_id.
 //
 // A simulated restart of the broker gives clients no notice, as after kill -9. All queues survive
-// the restart, whether or not they are durable. The broker's policies do not apply to the test's
-// queues, so set a dead-letter exchange in the arguments of the queue.
+// the restart, but a queue that is not durable loses its messages. The broker's policies do not apply
+// to the test's queues, so set a dead-letter exchange in the arguments of the queue.
 //
 // TLS, transactions, stream queues, basic.get and direct reply-to are not supported. A client that
 // uses them ends the test with an error.
@@ -113,6 +113,7 @@ func Sender(p *deliverytest.Process) deliverytest.Handler[Message] {
 			Topic: topicOf(m.Exchange, m.Key), Body: m.Body,
 			Missing: func() (string, error) { return c.(*client).missing(), nil },
 			Try:     func(body string) (string, error) { return c.(*client).send(m, body) },
+			Storage: func() (op.Storage, error) { return c.(*client).storage(), nil },
 		})
 	}
 }

@@ -166,7 +166,27 @@ func (s *server) ShiftTimes(time.Duration, []time.Time) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	now := time.Now()
-	for _, k := range s.blockingKeys(now) {
+	return s.expire(s.blockingKeys(now), now)
+}
+
+var _ op.Expirer = (*server)(nil)
+
+func (s *server) Expire(within time.Duration) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	now := time.Now()
+	var keys []key
+	for k, e := range s.entries {
+		if e.mayHaveExpired(now.Add(within)) {
+			keys = append(keys, k)
+		}
+	}
+	return s.expire(keys, now)
+}
+
+// expire lets the given keys expire at the time now. The caller must hold s.mu.
+func (s *server) expire(keys []key, now time.Time) error {
+	for _, k := range keys {
 		if err := s.remove(k); err != nil {
 			return fmt.Errorf("letting a key of Redis expire: %w", err)
 		}

@@ -162,6 +162,13 @@ type HTTPRequest struct {
 
 	// Issued holds the tokens that the stubs of the run have given out before the request.
 	Issued []string
+
+	// Key is the request's idempotency key. It may be empty.
+	Key string
+
+	// HasTimeInKey is true if Key contains the present date or time. The engine sets this field, not
+	// the proxy.
+	HasTimeInKey bool
 }
 
 // ID returns what identifies o among the requests that the service makes for one message, such as
@@ -178,6 +185,12 @@ func (o Operation) IsHTTP() bool {
 
 // IsOutgoing reports whether o is a publish or an HTTP write, whose effect no rollback can undo.
 func (o Operation) IsOutgoing() bool { return o.Kind == Publish || o.Kind == HTTPWrite }
+
+// MayChange reports whether o may store or send something: it is a write, a publish, an HTTP write or
+// a wrapped call.
+func (o Operation) MayChange() bool {
+	return o.Kind == Write || o.Kind == Wrapped || o.Autocommits || o.IsOutgoing()
+}
 
 // IsDelete reports whether o is an SQL statement or a Redis command that does nothing but remove
 // data.
@@ -224,7 +237,16 @@ type Message struct {
 
 	// IsDeduplicated is true if the broker drops a later message with the same ID.
 	IsDeduplicated bool
+
+	// HasPartition is true if the broker divides its topics into partitions; see [Partitioner].
+	HasPartition bool
+
+	// Partition is the number of the partition that the producer has chosen, if HasPartition is true.
+	Partition int
 }
+
+// Placement returns the topic, the key and the partition of m.
+func (m Message) Placement() Placement { return Placement{m.Topic, m.Key, m.Partition} }
 
 // Publishing returns the operation that publishes m. risk says how the broker could lose m
 // unnoticed.
@@ -274,6 +296,9 @@ type Work struct {
 	// Delivery is set if the test has sent the message to the service through a broker. It is nil
 	// for a direct call or an HTTP request.
 	Delivery *Delivery
+
+	// Storage says how the broker has kept the message, if Delivery is set.
+	Storage Storage
 
 	// Unrouted holds each topic to which the service has published a message that the broker has
 	// routed to none of the service's own queues.

@@ -126,6 +126,12 @@ type Store interface {
 	MaxConnections() (int, error)
 }
 
+// An Expirer is a [Store] that removes data by itself after a while, as Redis does.
+type Expirer interface {
+	// Expire removes the data that would expire within the given duration.
+	Expire(within time.Duration) error
+}
+
 // A DeadLetterCounter is a broker's [Server] that moves failed messages to a dead-letter queue by
 // itself, without a publish by the service.
 type DeadLetterCounter interface {
@@ -204,6 +210,18 @@ type Rebalancer interface {
 	Rebalance()
 }
 
+// A Committer is a [Consumer] whose process acknowledges messages by committing an offset, as in
+// Kafka. A process may instead keep its offsets in its database, and never commit any.
+type Committer interface {
+	// HasReadWithoutCommit reports whether the process has fetched all its messages, and has never
+	// committed an offset.
+	HasReadWithoutCommit() bool
+
+	// ExpectNoCommits makes the proxy count a fetched message as finished, and leave it to the
+	// process where to start reading.
+	ExpectNoCommits()
+}
+
 // A Listener is the [Client] of a database that can notify its clients, as PostgreSQL does.
 type Listener interface {
 	// Listens returns how many requests for notifications, such as LISTEN, have taken effect on the
@@ -251,7 +269,25 @@ type Delivery struct {
 	// sends nothing and returns what the process must do first, such as "read the topic orders".
 	// Try may be called after the process has ended.
 	Try func(body string) (missing string, err error)
+
+	// Storage says how the broker keeps the message, once Try has sent it. If Storage is nil, the
+	// broker keeps the message [OnDisk].
+	Storage func() (Storage, error)
 }
+
+// A Storage says how a broker keeps a message until a consumer has finished it.
+type Storage int
+
+const (
+	// OnDisk means that the message survives a restart of the broker.
+	OnDisk Storage = iota
+
+	// InMemory means that a restart of the broker may lose the message; see [Restarter].
+	InMemory
+
+	// Unstored means that the broker passes the message on once, and never again, as core NATS does.
+	Unstored
+)
 
 // Malformed returns a body that the consumer's decoder cannot parse: truncated JSON if d.Body is a
 // JSON object, and invalid bytes if d.Body is binary. It returns "" for any other body, because any

@@ -137,6 +137,7 @@ func (x *proxy) Serve(ctx context.Context, conn net.Conn) {
 func (x *proxy) exchange(r *http.Request, body []byte) *httptest.ResponseRecorder {
 	o, key := x.describe(r, body)
 	o.HTTP.Issued = x.stub.Load().issued.all()
+	o.HTTP.Key = cmp.Or(key, cloudEventKey(r.Header, o.HTTP.Body))
 	verdict, after := x.gate.Before(o)
 	switch verdict {
 	case op.Pass:
@@ -150,7 +151,7 @@ func (x *proxy) exchange(r *http.Request, body []byte) *httptest.ResponseRecorde
 		after(op.Response{HasFailed: true})
 		return nil
 	}
-	w, response := x.apply(o, cmp.Or(key, cloudEventKey(r.Header, o.HTTP.Body)), r, body)
+	w, response := x.apply(o, r, body)
 	if !x.mayRespond(after(response), o.Name) {
 		return nil
 	}
@@ -212,12 +213,12 @@ func withError(w *httptest.ResponseRecorder, status int, message string) *httpte
 // that tells the test engine whether the request has taken effect. If an earlier request with the
 // same idempotency key has succeeded, apply does not call the handler. It then returns the earlier
 // response, or the status 422 if the two requests differ.
-func (x *proxy) apply(o op.Operation, key string, r *http.Request, body []byte) (w *httptest.ResponseRecorder, response op.Response) {
+func (x *proxy) apply(o op.Operation, r *http.Request, body []byte) (w *httptest.ResponseRecorder, response op.Response) {
 	p := x.stub.Load()
 	history := new(keyHistory)
 	var use keyUse
-	if o.Kind == op.HTTPWrite && key != "" {
-		stored, _ := p.keys.LoadOrStore(key, history)
+	if o.Kind == op.HTTPWrite && o.HTTP.Key != "" {
+		stored, _ := p.keys.LoadOrStore(o.HTTP.Key, history)
 		history = stored.(*keyHistory)
 		use = useOf(o, r)
 	}
