@@ -250,9 +250,10 @@
 // Both times are measured from the start of the request.
 //
 // A program that acknowledges a message before its work, or never, gives no sign that it has
-// handled a duplicate. The test then leaves out the races between messages, and reports that it
+// handled a duplicate. The test then leaves out the race with a duplicate, and reports that it
 // "cannot tell" for duplicates and for other orders. If you accept "early acknowledgement", the
-// test takes a short silence as the end of the work.
+// test takes a short silence as the end of the work. It always does so for two different messages
+// at once, after both have made their operations.
 //
 // The fault-free run fails if the program does not connect to the test's addresses. It also fails
 // if the program has a broker but its requests publish nothing, or if a row waits in an outbox for

@@ -6,9 +6,12 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"net"
 	"net/http"
+	"net/http/httptrace"
 	"strings"
 
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
 )
 
@@ -43,6 +46,13 @@ var client = &http.Client{
 func (p *Process) Sender(port int) Handler[Request] {
 	addr := p.Addr(port)
 	return func(ctx context.Context, m Request) error {
+		if caller := op.CallerOf(ctx); caller != nil {
+			// Hang up by closing only the sending half of the connection. The server cancels the request's
+			// context as for a full close, but its response still shows when it is done.
+			ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{GotConn: func(info httptrace.GotConnInfo) {
+				caller.HangsUpBy(func() { info.Conn.(*net.TCPConn).CloseWrite() })
+			}})
+		}
 		url := "http://" + addr + "/" + strings.TrimPrefix(m.Path, "/")
 		r, err := http.NewRequestWithContext(ctx, cmp.Or(m.Method, "POST"), url, strings.NewReader(m.Body))
 		if err != nil {

@@ -87,8 +87,9 @@ type Service[M any] struct {
 	// handle the message.
 	//
 	// After a fault in a relay, one of the relay's messages may be missing for each dead letter. A
-	// retry topic whose messages come back by themselves belongs in Ignore instead. Messages that
-	// RabbitMQ itself moves to a dead-letter queue need no entry.
+	// retry topic whose messages come back by themselves belongs in Ignore instead. A publish that
+	// only follows an error gets its faults even then. Messages that RabbitMQ itself moves to a
+	// dead-letter queue need no entry.
 	DeadLetters []string
 
 	// StopAt lists topics whose published messages the test withholds from the program's own
@@ -100,7 +101,7 @@ type Service[M any] struct {
 	// about those consumers. Messages that the test sends with a Sender still arrive.
 	//
 	// Each pattern must match a message that the program publishes to Kafka, NATS or RabbitMQ in
-	// the fault-free run.
+	// the fault-free run, unless the pattern is in Ignore too. List the topic of a timer in both.
 	StopAt []string
 
 	// Timeout limits how long the test waits for the service. It limits each call of Setup and, in
@@ -146,18 +147,21 @@ type Service[M any] struct {
 
 // Messages checks that each of the messages takes effect exactly once, even if:
 //
-//   - the message is delivered again, immediately or after the later messages;
+//   - the message is delivered again: immediately, after the later messages, or after 50 minutes;
 //   - two replicas get the same message, or two consecutive messages, while one replica is paused
 //     at each operation in turn;
 //   - the process crashes before any operation, or before its acknowledgement;
 //   - any operation fails once, or its server is down for several attempts;
 //   - a deadlock rolls back a transaction in MySQL;
+//   - a write or publish that only follows an error, such as a dead letter, fails too;
+//   - an HTTP request is repeated a day later, if its idempotency key contains the time;
 //   - a commit, publish or call takes effect, but returns an error (an ambiguous failure);
 //   - an HTTP request gets the status 429, or its response is lost;
 //   - a broker loses a message that is unconfirmed or transient, or that none of the service's
 //     queues takes;
 //   - a stalled replica deletes a Redis lock that does not record its owner;
-//   - the relays of two replicas run at once;
+//   - the relays of two replicas run at once, on one event or on two consecutive events;
+//   - a Kafka topic has many partitions;
 //   - a publish fails while several rows wait for the relay.
 //
 // An end-to-end test also checks what happens if:
@@ -165,6 +169,7 @@ type Service[M any] struct {
 //   - the next message arrives while an operation hangs;
 //   - the program starts with a backlog of messages, and then an operation fails, a message is
 //     malformed, or the program gets SIGTERM;
+//   - the program reads its own Kafka records in another order than it has published them;
 //   - the broker restarts, or the consumer group rebalances.
 //
 // If a loop repeats an operation, the test injects faults only into the first eight repetitions and
@@ -181,7 +186,16 @@ func (s Service[M]) Messages(t *testing.T, messages ...M) {
 // Requests checks that each request is atomic. A request that succeeds must have all of its
 // effects, and any other request must have all of its effects or none. The effects include the
 // request's outbox row and the messages that it publishes. The test injects the faults that
-// [Service.Messages] lists, but never sends a request a second time.
+// [Service.Messages] lists, but never repeats a request that has failed.
+//
+// Requests also checks what happens if:
+//
+//   - two replicas get two consecutive requests, or the same request twice, at once;
+//   - one process gets two consecutive requests at once, so the Handler must be safe for concurrent use;
+//   - the caller hangs up, which cancels the Handler's context.
+//
+// After two requests at once, the final state and the order of the events must be those of a run that
+// sends the two one after the other. Each request that has succeeded must succeed in that run too.
 func (s Service[M]) Requests(t *testing.T, requests ...M) {
 	t.Helper()
 	s.test(t, plan.Requests, requests)
@@ -268,8 +282,10 @@ func (s Service[M]) Late(t *testing.T, messages ...M) {
 // reports your call of Accept as unneeded in some runs, add "sometimes" yourself.
 //
 // "sometimes order of publish:TOPIC" allows two messages about one entity to change places after
-// any fault. "sometimes rare exit" allows a program that exits by itself before any fault, but does
-// not exit when the scenario is run again.
+// any fault, or to go to different partitions. "sometimes order of messages" allows a consumer to
+// finish two of the test's messages in another order than it has received them. "sometimes rare
+// exit" allows a program that exits by itself before any fault, but does not exit when the scenario
+// is run again.
 func (s Service[M]) Accept(what, reason string) Service[M] {
 	_, file, line, _ := runtime.Caller(1)
 	at := fmt.Sprintf("%s:%d", filepath.Base(file), line)

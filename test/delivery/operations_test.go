@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -180,7 +181,7 @@ func tills(description string) func(*testing.T) {
 }
 
 func isTillsServer(role string) bool {
-	return role == "server" || role == "forwarder" || role == "announcer" || role == "batcher"
+	return slices.Contains([]string{"server", "forwarder", "announcer", "batcher", "projector", "notifier"}, role)
 }
 
 // tillsService returns the service for such a description. Its messages are the IDs of sales.
@@ -221,7 +222,7 @@ func tillsService(description string) deliverytest.Service[string] {
 func tillsBroker(p *deliverytest.Process, role string) (string, deliverytest.Handler[string]) {
 	body := func(id string) string { return `{"ID": "` + id + `"}` }
 	switch role {
-	case "nats":
+	case "nats", "core":
 		send := natstest.Sender(p)
 		return natstest.URL(p), func(ctx context.Context, id string) error {
 			return send(ctx, natstest.Message{Subject: "sales", Body: body(id)})
@@ -231,14 +232,14 @@ func tillsBroker(p *deliverytest.Process, role string) (string, deliverytest.Han
 		return rabbitmqtest.URL(p), func(ctx context.Context, id string) error {
 			return send(ctx, rabbitmqtest.Message{Key: "sales", Body: body(id)})
 		}
-	case "kafka":
+	case "kafka", "seeker":
 		send := kafkatest.Sender(p)
 		return kafkatest.Addr(p), func(ctx context.Context, id string) error {
 			return send(ctx, kafkatest.Message{Topic: "sales", Body: body(id)})
 		}
 	case "announcer":
 		return rabbitmqtest.URL(p), nil
-	case "server", "forwarder", "batcher":
+	case "server", "forwarder", "batcher", "projector", "notifier":
 		return kafkatest.Addr(p, "sold"), nil
 	}
 	db, _ := sql.Open("postgres", p.URL()) // its first statement has any error

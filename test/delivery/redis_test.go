@@ -38,7 +38,7 @@ const (
 )
 
 func redisCases() []testCase {
-	cases := slices.Concat(markCases(), lockCases(), cacheCases(), atomicCases(), hiddenRedisCases(), redisClientCases(), tallyCases(), redisMisuseCases())
+	cases := slices.Concat(markCases(), lockCases(), cacheCases(), atomicCases(), hiddenRedisCases(), shortMarkCases(), redisClientCases(), tallyCases(), redisMisuseCases())
 	cases = append(cases, shortCodeCase())
 	for i := range cases {
 		cases[i].name = "redis " + cases[i].name

@@ -56,9 +56,9 @@ func (r *run) admit(through *Process, o op.Operation) decision {
 // decides what the faults of the run do to o. The caller holds run.mu.
 func (r *run) admitWork(p *Process, w *work, o op.Operation) decision {
 	// The trace marks a statement that runs outside the open transaction of its process. In a race
-	// whose processes share their connections, that transaction may belong to the other process, so
-	// the statement is not marked.
-	if mayBeRivalsTx := r.isShared && r.rivals != nil; o.IsOutsideTx && !mayBeRivalsTx {
+	// whose processes share their connections, or in a process with two messages, that transaction may
+	// belong to the other message, so the statement is not marked.
+	if mayBeRivalsTx := r.isShared && r.rivals != nil || r.hasOverlap; o.IsOutsideTx && !mayBeRivalsTx {
 		o.Text = judge.OutsideTx + o.Text
 	}
 	now := time.Now()
@@ -91,6 +91,9 @@ func (r *run) admitWork(p *Process, w *work, o op.Operation) decision {
 	case effect.Then == fault.Yield:
 		r.trace.Operation(p.name, o.Text, effect.Remark)
 		d.add(r.pause(p, effect.Lock, takeTurn)...)
+	case effect.Then == fault.SendNext, effect.Then == fault.Abandon:
+		r.trace.Operation(p.name, o.Text, effect.Remark)
+		d.add(r.intervention(p, w)...)
 	case effect.Before == op.Hold && !o.Autocommits:
 		// The fault is meant to pause a write outside a transaction before that write commits. In
 		// this run the write is in a transaction, so the fault cannot be injected.

@@ -43,12 +43,29 @@ type panicError struct {
 
 func (e *panicError) Error() string { return "panic: " + e.value + "\n" + e.stack }
 
-// launch calls f in a new goroutine, and returns without waiting. A panic in f becomes a
+// hasEnded reports whether the call c has ended.
+func (c *call) hasEnded() bool {
+	select {
+	case <-c.done:
+		return true
+	default:
+		return false
+	}
+}
+
+// launch is like [run.start], and also makes the run wait for the call when it stops. Only the goroutine
+// that delivers the run's messages may call it.
+func (r *run) launch(name string, f func() error, then func(error) error) *call {
+	c := r.start(name, f, then)
+	r.calls = append(r.calls, c)
+	return c
+}
+
+// start calls f in a new goroutine, and returns without waiting. A panic in f becomes a
 // [panicError], and secrets are removed from the error of f. If then is not nil, it is called with
 // the error of f, and its result becomes the error of the call.
-func (r *run) launch(name string, f func() error, then func(error) error) *call {
+func (r *run) start(name string, f func() error, then func(error) error) *call {
 	c := &call{name: name, began: time.Now(), done: make(chan struct{})}
-	r.calls = append(r.calls, c)
 	go func() {
 		defer close(c.done)
 		hasReturned := false

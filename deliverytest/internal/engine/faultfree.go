@@ -113,6 +113,8 @@ type faultFreeRun struct {
 	// sendDelay is the longest time from the delivery of a message to a publish or an HTTP write of
 	// its handler.
 	sendDelay time.Duration
+	// ignoredTopics holds the topics that the test ignores, and to which the service has published.
+	ignoredTopics map[string]bool
 	// output holds the lines that a program has printed, without their variable parts. The trace of
 	// a scenario uses them to tell usual output from new output.
 	output map[string]bool
@@ -133,7 +135,10 @@ func (r *run) runFaultFree() (ff faultFreeRun, err error) {
 		return ff, err
 	}
 	ff, err = r.system.deliverOnce()
-	r.locked(func() { ff.sendDelay = r.sendDelay })
+	r.locked(func() {
+		ff.sendDelay = r.sendDelay
+		ff.ignoredTopics = maps.Clone(r.ignoredTopics)
+	})
 	return ff, err
 }
 

@@ -64,14 +64,23 @@ func (f function) hang(p *Process, o op.Operation, _ fault.Hang) []action {
 // task returns a function that makes process p do w: call the handler with a message, or run one
 // round of each outbox relay. It adds the start of w to the trace. The caller holds run.mu.
 func (f function) task(p *Process, w *work) func() error {
-	call := func() error { return p.handle(p.ctx, w.Message) }
-	if relays := p.relays; w.IsRelay {
-		call = func() (err error) {
-			for _, round := range relays {
-				err = errors.Join(err, round(p.ctx))
-			}
-			return err
+	relays := p.relays
+	relay := func() (err error) {
+		for _, round := range relays {
+			err = errors.Join(err, round(p.ctx))
 		}
+		return err
+	}
+	call := func() error {
+		err := f.callHandler(p, w)
+		if err == nil && w.thenRelays && relays != nil {
+			f.locked(func() { f.trace.Begins(p.name, "returns nil, and runs its relay", "") })
+			relay() // after an error, a later round sends the row
+		}
+		return err
+	}
+	if w.IsRelay {
+		call = relay
 		f.trace.Begins(p.name, "runs its relay", "")
 	} else {
 		f.traceDelivery(p, w.Message)

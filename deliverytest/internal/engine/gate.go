@@ -105,13 +105,16 @@ func (r *run) decideAck(p *Process, o op.Operation) decision {
 // the broker has kept it. The caller holds run.mu.
 func (r *run) decidePublish(through *Process, o op.Operation) decision {
 	m := o.Message
-	if r.Ignores(state.TopicPrefix+m.Topic, "") {
+	p := r.actor(through)
+	if r.Ignores(state.TopicPrefix+m.Topic, "") && !r.isOnErrorPath(p, m.Topic) {
 		// A publish to a topic that the test ignores gets no fault and is not recorded. The service
 		// may make it at any time, as it does with metrics.
-		r.hasPublishedIgnored = true
+		r.ignoredTopics[m.Topic] = true
 		return decision{verdict: op.Pass}
 	}
-	p := r.actor(through)
+	if r.watch.Learner != nil && p.Phase == idle.Idle && !slices.Contains(r.idleTopics, m.Topic) {
+		r.idleTopics = append(r.idleTopics, m.Topic)
+	}
 	request := p.Sends(o, time.Now())
 	d := r.admit(through, o)
 	verdict := d.responseVerdict
@@ -145,10 +148,20 @@ func (r *run) decidePublish(through *Process, o op.Operation) decision {
 		default:
 			r.deduplicated[key] = r.deduplicated[key] || m.IsDeduplicated
 			r.addMessage(p, m.Topic, state.Envelope(m.Key, m.ID, m.Headers, m.Body))
+			if m.HasPartition && r.partitions > 0 && p.work != nil {
+				r.placed = append(r.placed, placedEvent{m.Placement(), p.work.Message})
+			}
 		}
 		return decision{verdict: verdict}
 	}
 	return d
+}
+
+// isOnErrorPath reports whether process p publishes to the given ignored topic because of an injected
+// error, as it does to a retry topic. Such a publish is an operation like any other. The caller holds
+// run.mu.
+func (r *run) isOnErrorPath(p *Process, topic string) bool {
+	return r.faults.HasGivenError() && p.Phase == idle.Working && !r.faultFree.ignoredTopics[topic]
 }
 
 // decideHTTP decides what happens to a request to a stubbed HTTP API, or to the response to such a
@@ -160,6 +173,10 @@ func (r *run) decideHTTP(through *Process, o op.Operation) decision {
 	r.learnSecrets(o.HTTP)
 	if r.Ignores(state.CallPrefix+name, "") {
 		return decision{verdict: op.Pass}
+	}
+	if o.Kind == op.HTTPWrite && r.containsPresent(o.HTTP.Key) {
+		o.HTTP.HasTimeInKey = true
+		r.timedCalls = append(r.timedCalls, name)
 	}
 	p := r.actor(through)
 	request, d := r.system.decide(through, o)

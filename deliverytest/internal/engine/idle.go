@@ -43,7 +43,7 @@ func (p *Process) awaitIdle(quiet func() time.Duration) error {
 	return p.waitFor(func() (poll string, err error) {
 		r.mu.Lock()
 		event := p.Events
-		isBusy := p.IsBusy() || r.turn != p
+		isBusy := p.IsBusy() || p.sideTasks > 0 || r.turn != p
 		wasAcknowledged := p.Acknowledged == p.Events
 		isStopping := !p.signalled.IsZero()
 		if isStopping && !p.hasEnded() && time.Since(p.signalled) > r.watch.Patience() {

@@ -1,6 +1,8 @@
 package engine
 
 import (
+	"cmp"
+	"fmt"
 	"slices"
 	"sync"
 	"time"
@@ -32,6 +34,10 @@ type execution struct {
 	faults fault.State
 	// deleted is the run's record of its deletes; see [run.deleted].
 	deleted map[deletion]int
+	// found holds the wrong results that the final state does not show; see [run.found].
+	found []state.Difference
+	// placed lists the events of a scenario with partitions; see [run.placed].
+	placed []placedEvent
 	// hasRelayed is true if the outbox relay of an in-process test has done anything in the run.
 	hasRelayed bool
 	// hasExitedEarly is true if the run has ended because its program exited before any fault.
@@ -41,20 +47,55 @@ type execution struct {
 }
 
 // execute makes the runs for a scenario. Each run takes share slots of the semaphore that limits
-// parallel runs. execute returns nil, and makes no run, for an outage of a server that the service
-// does not use again after the first error, unless the service may be counting its deliveries: the
-// scenario in which the request fails just once has already tested that.
+// parallel runs. execute returns nil if the scenario needs no run; see [plan.Scenario.WhyNoRun].
 func (t *Test) execute(scenario *plan.Scenario, share int) []*execution {
-	if scenario.Shorter != nil {
-		shorter := t.executions[scenario.Shorter]()[0]
-		failure := shorter.faults.Last()
-		mayGiveUpLater := scenario.Script == plan.Redeliver && !failure.IsInRelay && failure.MayBeCounted()
-		if shorter.Err == nil && !failure.HasLaterOperation && !mayGiveUpLater {
-			return nil
-		}
+	switch {
+	case scenario.Causes != nil:
+		return t.executeVariants(scenario, share)
+	case !t.needsRun(scenario):
+		return nil
 	}
 	return slices.Concat(inParallel(1+scenario.ExtraRuns, func(int) []*execution {
 		return t.executePastRareExits(scenario, share)
+	})...)
+}
+
+// needsRun reports whether a run of the scenario could show more than other runs have shown. It waits
+// for those runs, or makes them.
+func (t *Test) needsRun(scenario *plan.Scenario) bool {
+	switch {
+	case scenario.Shorter != nil:
+		// An outage is like a single failure if the service does not use the server again after the
+		// first error, unless the service may be counting its deliveries.
+		shorter := t.executions[scenario.Shorter]()[0]
+		failure := shorter.faults.Last()
+		mayGiveUpLater := scenario.Script == plan.Redeliver && !failure.IsInRelay && failure.MayBeCounted()
+		return shorter.Err != nil || failure.HasLaterOperation || mayGiveUpLater
+	case scenario.Plainer != nil:
+		return slices.ContainsFunc(t.executions[scenario.Plainer](), func(e *execution) bool { return e.Err == nil })
+	case scenario.Script == plan.RequestRace:
+		// A request that is refused before its predecessor never gets to the operation that is paused.
+		return !t.pairOf(scenario).orders[0].isRefused[0]
+	}
+	return true
+}
+
+// executeVariants makes a run for each write or publish on the error path of the given scenario. It
+// waits for the runs that show that path, or makes them.
+func (t *Test) executeVariants(scenario *plan.Scenario, share int) []*execution {
+	variants := t.Variants(scenario, func(cause *plan.Scenario) (operations []op.Operation) {
+		for _, e := range t.executions[cause]() {
+			last := e.faults.Last()
+			operations = append(operations, last.LaterOperations()...)
+		}
+		return operations
+	})
+	return slices.Concat(inParallel(len(variants), func(i int) []*execution {
+		runs := t.executePastRareExits(variants[i], share)
+		for _, e := range runs {
+			e.Variant = variants[i]
+		}
+		return runs
 	})...)
 }
 
@@ -109,7 +150,13 @@ func (t *Test) executeOnce(scenario *plan.Scenario, share int) *execution {
 		// t.template already holds what the program stores as it starts.
 		from = &template{rows: from.rows}
 	}
+	pair := t.pairOf(scenario)
+	if pair != nil && pair.orders[0].err != nil && pair.orders[1].err != nil {
+		e.Err = fmt.Errorf("even if the two come one after the other, %w", pair.orders[0].err)
+		return e
+	}
 	r, err := t.withRun(from, share, func(r *run) (err error) {
+		r.pair = pair
 		r.faults.Add(scenario.Faults...)
 		e.want, err = scripts[scenario.Script](r, scenario.Messages)
 		e.got, err = r.snapshotUnless(err)
@@ -126,6 +173,8 @@ func (t *Test) executeOnce(scenario *plan.Scenario, share int) *execution {
 	e.Trace = r.trace
 	e.faults = r.faults.Clone()
 	e.deleted = r.deleted
+	e.found = r.found
+	e.placed = r.placed
 	e.KeyConflicts = r.keyConflicts
 	e.BeforeShifts = r.beforeShifts
 	e.hasRelayed = r.hasRelayed
@@ -145,7 +194,9 @@ func (t *Test) executeOnce(scenario *plan.Scenario, share int) *execution {
 // the scenario would only repeat another scenario.
 func (t *Test) Outcomes(scenario *plan.Scenario) (outcomes []*judge.Outcome) {
 	for _, e := range t.executions[scenario]() {
-		outcomes = append(outcomes, t.compare(scenario, e))
+		outcome := t.compare(cmp.Or(e.Variant, scenario), e)
+		outcome.Variant = e.Variant
+		outcomes = append(outcomes, outcome)
 	}
 	return outcomes
 }
@@ -172,13 +223,22 @@ func (t *Test) compare(scenario *plan.Scenario, e *execution) *judge.Outcome {
 	if e.Err != nil {
 		return &e.Outcome
 	}
-	hasFailedRequest := t.Method == plan.Requests && len(e.want) == 2
+	hasFailedRequest := t.Method == plan.Requests && len(e.want) == 2 && !scenario.IsConcurrent()
+	var plainer []state.Difference
+	if scenario.Plainer != nil {
+		for _, o := range t.Outcomes(scenario.Plainer) {
+			plainer = append(plainer, o.Differences...)
+		}
+	}
 	differs := func() bool {
 		e.Differences, e.Tolerated = e.tolerance.Differences(t.placeholders.Diff, e.want, e.got)
+		e.Differences = slices.DeleteFunc(e.Differences, func(d state.Difference) bool {
+			return slices.ContainsFunc(plainer, func(other state.Difference) bool { return other.Name == d.Name })
+		})
 		return len(e.Differences) > 0
 	}
-	if j := scenario.Swap; j > 0 && differs() {
-		e.want = slices.Concat(e.want, t.finalStateOf(j-1, j, j-1))
+	if scenario.Swap > 0 && differs() {
+		e.want = slices.Concat(e.want, t.swapped(scenario))
 	}
 	// A value from a coarse clock, such as the current second, can be equal in the two fault-free
 	// runs and differ in a scenario. Another fault-free run, made after the scenario, shows that
@@ -193,10 +253,8 @@ func (t *Test) compare(scenario *plan.Scenario, e *execution) *judge.Outcome {
 	if hasFailedRequest && len(e.Differences) > 0 {
 		t.compareWithBothEnds(e)
 	}
-	if scenario.KeepsOrder() {
-		ignored := state.Patterns(slices.Concat(t.Ignore, t.DeadLetters))
-		e.Reordered = t.placeholders.Reordered(t.FinalState().Without(ignored), e.got.Without(ignored))
-	}
+	e.Reordered = t.wrongOrder(scenario, e)
+	e.Differences = slices.Concat(e.found, e.Differences)
 	if scenario.Script == plan.Redeliver || scenario.Script == plan.Request {
 		e.SkippedDeletes = t.skippedDeletes(scenario.Messages[0], e)
 	}

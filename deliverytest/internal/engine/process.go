@@ -74,6 +74,9 @@ type Process struct {
 	signalled time.Time
 	// pendingCrash is the request that hangs until the process is killed, or nil.
 	pendingCrash *pendingCrash
+	// sideTasks counts what the test does beside the process's work: holding back a statement or call
+	// to intervene, or giving the process a second message. The process is not idle meanwhile.
+	sideTasks int
 
 	// commands holds the running executables that [Process.Run] has started. It is empty in an
 	// in-process test.
@@ -112,6 +115,18 @@ type work struct {
 	// alive. It is set only for a process with a broker, which may still crash at a publish after
 	// the return.
 	hasReturned bool
+	// thenRelays is true if an in-process relay makes a round as soon as the handler has succeeded.
+	thenRelays bool
+
+	// intervene is what the scenario does while its fault holds back a statement or call of this work,
+	// such as sending another message. It is called without run.mu, and is nil in most scenarios.
+	intervene func(*Process)
+	// hasIntervened is true once intervene has returned.
+	hasIntervened bool
+	// isAbandoned is true if the caller of the request is going to hang up.
+	isAbandoned bool
+	// caller can hang up on the request, if isAbandoned is true.
+	caller *op.Caller
 
 	// isGiven is true once the test has sent the message to a program. A process that takes over
 	// the message after a crash is not sent the message again.

@@ -222,7 +222,7 @@ func (prog *program) deliverAndWait(p *Process, w *work) error {
 			w.isGiven, w.hasArrived = true, true
 			p.Advances(time.Now())
 		})
-		w.handlerErr = prog.recordResponse(p, w, prog.hideError(p.handle(p.ctx, w.Message)))
+		w.handlerErr = prog.recordResponse(p, w, prog.hideError(prog.callHandler(p, w)))
 		if last := prog.lastFault(); last.AwaitsNextMessage && last.Message == w.Message && w.handlerErr == nil {
 			w.handlerErr = prog.sendDuringFault(p, w.Message+1)
 		}
@@ -441,7 +441,7 @@ func (prog *program) checkTime(c *call, multiple time.Duration) error {
 		limit += prog.watch.Timeout
 	}
 	if time.Since(c.began) <= limit || time.Since(prog.watch.Progress) <= limit || prog.isPreparing ||
-		prog.adoptListens(p) {
+		prog.adoptListens(p) || prog.adoptOwnOffsets(p) {
 		prog.mu.Unlock()
 		return nil
 	}

@@ -118,7 +118,7 @@ func (t *Test) makeFaultFreeRunsOfProgram() (err error) {
 	}
 	first.locked(func() {
 		t.profile = first.watch.Clone()
-		t.isUnacknowledged = t.AcksEarly
+		t.isUnacknowledged = t.AcksEarly || t.KeepsOffsets
 	})
 	second.locked(func() { t.profile.AckDelay = max(t.profile.AckDelay, second.watch.AckDelay) })
 	t.HasStart = t.profile.HasStart() && len(first.current.ports) > 0
@@ -162,7 +162,10 @@ func (prog *program) deliverOnce() (ff faultFreeRun, err error) {
 		w := handling(i)
 		if now, err = prog.handleOnce(w, now); err == nil {
 			ff.snapshots = append(ff.snapshots, now)
-			prog.locked(func() { ff.Divide(w.Work, prog.watch.IsRelay) })
+			prog.locked(func() {
+				ff.KeepsOffsets = prog.watch.KeepsOffsets
+				ff.Divide(w.Work, prog.watch.IsRelay)
+			})
 		}
 	}
 	prog.locked(func() { ff.output = maps.Clone(prog.trace.Printed) })
@@ -209,6 +212,26 @@ func (prog *program) handleOnce(w *work, before state.Snapshot) (state.Snapshot,
 	}
 }
 
+// adoptOwnOffsets is called when process p has used up its time. If p has stored something for the
+// test's first message, and has done all but commit an offset, it may keep its offsets in its database.
+// adoptOwnOffsets then stops this and all later runs from waiting for commits, and returns true. The
+// scenarios with a restart show whether p really finds its place again. The caller holds run.mu.
+func (prog *program) adoptOwnOffsets(p *Process) bool {
+	isLearning := prog.watch.Learner != nil && !prog.watch.KeepsOffsets
+	if !isLearning || p.work == nil || p.work.Message > 0 || p.missing != p.owed || prog.hasClue(0) ||
+		!slices.ContainsFunc(p.work.Operations, op.Is(op.Write)) {
+		return false
+	}
+	for _, l := range p.links {
+		if c, ok := l.Client.(op.Committer); ok && c.HasReadWithoutCommit() {
+			c.ExpectNoCommits()
+			prog.watch.KeepsOffsets = true
+			prog.watch.Progress = time.Now()
+		}
+	}
+	return prog.watch.KeepsOffsets
+}
+
 // lateWorkWindow returns how long to watch an idle program for further work, after the message of w
 // has changed the state from before to now. It returns 0 unless nothing has changed, or a program
 // with a broker has published nothing for the first message. The caller must not hold run.mu.
@@ -243,7 +266,7 @@ func (r *run) awaitRelay(ff faultFreeRun) error {
 	r.locked(func() {
 		// A relay that only listens for notifications needs no poll.
 		hasPoll = r.watch.HasPoll() || r.watch.Listens > 0
-		hasPublished = hasPublished || r.hasPublishedIgnored && !r.MustPublish
+		hasPublished = hasPublished || len(r.ignoredTopics) > 0 && !r.MustPublish
 	})
 	consumes := ff.Works[0].Delivery != nil || ff.Works[len(ff.Works)-1].Delivery != nil
 	switch {

@@ -67,6 +67,17 @@ type run struct {
 	// passes or fails. [run.await] polls it, and stops waiting on true. A scenario sets it if the
 	// program may never become idle. Only the goroutine that delivers the run's messages uses it.
 	isVerdictKnown func() bool
+	// beforeRestart, if it is not nil, is called between the end of a process and the start of the
+	// next. Only the goroutine that delivers the run's messages uses it.
+	beforeRestart func() error
+	// found holds the wrong results that the run's script has found by itself, since the final state
+	// does not show them. Only the goroutine that delivers the run's messages uses it.
+	found []state.Difference
+	// pair holds the serial runs for the scenario's two concurrent requests, or is nil.
+	pair *requestPair
+	// partitions is the number of partitions of the topics that the service publishes to, or 0 for a
+	// single partition. It is set before the first process starts.
+	partitions int
 
 	// mu guards the fields below, and the mutable fields of the run's processes.
 	mu sync.Mutex
@@ -87,6 +98,12 @@ type run struct {
 	turn *Process
 	// rivals holds the two processes of a race, and is nil outside a race.
 	rivals []*Process
+	// hasOverlap is true once a process has got a second message while it was at work.
+	hasOverlap bool
+	// placed lists the events that the service has published, if r.partitions is set.
+	placed []placedEvent
+	// timedCalls holds the name of each HTTP request whose idempotency key has contained the time.
+	timedCalls []string
 	// isOpening is true while a server is being started. No call times out meanwhile.
 	isOpening bool
 	// opened is the time at which the latest server finished starting. The timeout of a call that
@@ -99,8 +116,11 @@ type run struct {
 	hasRelayed bool
 	// hasExitedEarly is true if the run has ended because its program exited before any fault.
 	hasExitedEarly bool
-	// hasPublishedIgnored is true once the service has published to a topic that the test ignores.
-	hasPublishedIgnored bool
+	// idleTopics holds the topics to which the program of a fault-free run has published while it had no
+	// message.
+	idleTopics []string
+	// ignoredTopics holds the topics that the test ignores, and to which the service has published.
+	ignoredTopics map[string]bool
 	// deleted has a key for each delete that has succeeded, with the number of rows or keys that it
 	// has removed.
 	deleted map[deletion]int
@@ -225,6 +245,7 @@ func (t *Test) newRun(from *template) (*run, error) {
 	r.open = map[serverKey]op.Server{}
 	r.states = map[string]*sharedState{}
 	r.deduplicated = map[[2]string]bool{}
+	r.ignoredTopics = map[string]bool{}
 	r.deleted = map[deletion]int{}
 	r.clues = map[int]*clues{}
 	r.changed.L = &r.mu
@@ -401,6 +422,11 @@ func (r *run) liveProcess(resumed *work) (p *Process, err error) {
 		}
 		if err := r.stop(p); err != nil {
 			return nil, err
+		}
+		if r.beforeRestart != nil {
+			if err := r.beforeRestart(); err != nil {
+				return nil, err
+			}
 		}
 	}
 	r.current, err = r.spawn(resumed, false)

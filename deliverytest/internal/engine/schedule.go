@@ -68,9 +68,9 @@ func (m chanMutex) unlock() { <-m }
 // once returns a function that calls f on its first call, and returns the result of that call ever
 // after. It is like [sync.OnceValue], but concurrent callers wait for a [chanMutex], so that the
 // fake clock of the engine's tests can advance meanwhile.
-func once(f func() []*execution) func() []*execution {
+func once[T any](f func() T) func() T {
 	mu, get := newChanMutex(), sync.OnceValue(f)
-	return func() []*execution {
+	return func() T {
 		mu.lock()
 		defer mu.unlock()
 		return get()

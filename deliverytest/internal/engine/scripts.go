@@ -33,6 +33,19 @@ var scripts = [...]func(r *run, messages []int) ([]state.Snapshot, error){
 	plan.Reconnect:    (*run).reconnect,
 	plan.FirstRequest: (*run).firstRequest,
 	plan.Regroup:      (*run).rebalance,
+	plan.LostBacklog:  (*run).lostBacklog,
+
+	plan.DelayedDuplicate: (*run).delayedDuplicate,
+	plan.DelayedRestart:   (*run).delayedRestart,
+
+	plan.SlowRelay:   (*run).slowRelay,
+	plan.RequestRace: (*run).raceRequests,
+	plan.Overlap:     (*run).overlap,
+	plan.HangUp:      (*run).hangUp,
+
+	plan.Spread:             (*run).spread,
+	plan.SpreadOverReplicas: (*run).spreadOverReplicas,
+	plan.SlowPartition:      (*run).slowPartition,
 }
 
 // replay delivers the messages whose index is at least from and less than to, in order, as the
@@ -161,11 +174,21 @@ func (r *run) raceHandlers(messages []int) ([]state.Snapshot, error) {
 	}
 	// If a > b, message a comes out of order. Its handler may then never make the statement or call
 	// at which the race was to pause it. That is no error.
-	handlerErrs, err := r.system.race(handling(a), handling(b), a > b)
+	second := handling(b)
+	if a != b {
+		second = r.rivalWork(b)
+	}
+	handlerErrs, err := r.system.race(handling(a), second, a > b)
 	if err != nil {
 		return nil, err
 	}
-	isDeadLetter, err := r.conclude(a, nil)
+	return r.concludeMessages(messages, handlerErrs)
+}
+
+// concludeMessages lets the service finish what follows two concurrent messages, whose handlers have
+// ended with handlerErrs. It returns the final state for the test's order of the two.
+func (r *run) concludeMessages(messages []int, handlerErrs [2]error) ([]state.Snapshot, error) {
+	isDeadLetter, err := r.conclude(messages[0], nil)
 	if err != nil {
 		return nil, err
 	}
@@ -177,7 +200,7 @@ func (r *run) raceHandlers(messages []int) ([]state.Snapshot, error) {
 			again = append(again, message)
 		}
 	}
-	return r.faultFree.after(max(a, b)), r.deliver(nil, again...)
+	return r.faultFree.after(slices.Max(messages)), r.deliver(nil, again...)
 }
 
 // redeliver runs the scenario in which messages[0] meets the fault, and is delivered until it is

@@ -127,6 +127,33 @@ func (r *run) backlog(messages []int) ([]state.Snapshot, error) {
 	return want, r.system.settle(1, want)
 }
 
+// lostBacklog runs the scenario that restarts the brokers while the given messages wait for a program
+// that is down, and then starts the program.
+func (r *run) lostBacklog(messages []int) ([]state.Snapshot, error) {
+	w, err := r.buildBacklog(messages, false)
+	if err == nil {
+		err = r.changeBrokers(restartBroker)
+	}
+	if err == nil {
+		_, err = r.system.perform(w)
+	}
+	if err != nil {
+		return nil, err
+	}
+	want := r.faultFree.after(1)
+	return want, r.system.settle(1, want)
+}
+
+// restartBroker makes the broker of l discard what it keeps only in memory, and returns a line for the
+// trace.
+func restartBroker(l *link) (text string, err error) {
+	lost := ""
+	if c, ok := l.Client.(op.Restarter); ok {
+		lost, err = c.Restart(l.testConns)
+	}
+	return l.backend.Name + " restarts" + lost, err
+}
+
 // errVerdictKnown is what [run.await] returns when it stops waiting for a program that is not idle,
 // because it is already clear whether the scenario passes.
 var errVerdictKnown = errors.New("the verdict is known")
@@ -288,15 +315,13 @@ func (r *run) reconnect(messages []int) ([]state.Snapshot, error) {
 	r.isVerdictKnown = func() bool {
 		return lostBroker() != "" && time.Now().After(overdue) && r.differs(r.faultFree.after(messages[0]))
 	}
-	want, err := r.afterChange(messages[0], func(l *link) (lost string, err error) {
-		if c, ok := l.Client.(op.Restarter); ok {
-			lost, err = c.Restart(l.testConns)
-		}
+	want, err := r.afterChange(messages[0], func(l *link) (string, error) {
+		text, err := restartBroker(l)
 		if l.Interrupt(l.testConns) > 0 {
 			interrupted = append(interrupted, l)
 			overdue = time.Now().Add(3 * r.watch.Timeout)
 		}
-		return l.backend.Name + " restarts" + lost, err
+		return text, err
 	})
 	r.isVerdictKnown = nil
 	switch {
@@ -330,21 +355,29 @@ func (r *run) rebalance(messages []int) ([]state.Snapshot, error) {
 	})
 }
 
-// afterChange delivers the messages before message i as the fault-free run did, calls change for
-// each broker of the program, and then delivers message i. change injects a fault into the broker,
-// and returns a line for the trace or "". afterChange returns the final states that would be right.
-func (r *run) afterChange(i int, change func(*link) (string, error)) ([]state.Snapshot, error) {
-	if err := r.replay(0, i); err != nil {
-		return nil, err
-	}
+// changeBrokers injects the scenario's fault by calling change for each broker of the program. change
+// returns a line for the trace, or "".
+func (r *run) changeBrokers(change func(*link) (string, error)) error {
 	r.locked(r.faults.Begin)
 	for _, l := range r.current.linksTo(isBroker) {
 		text, err := change(l)
 		if err != nil {
-			return nil, r.giveUp(judge.Misuse, fmt.Sprintf("injecting a fault into %s: %v", l.backend.Name, err))
+			return r.giveUp(judge.Misuse, fmt.Sprintf("injecting a fault into %s: %v", l.backend.Name, err))
 		} else if text != "" {
 			r.locked(func() { r.trace.Begins(judge.Nobody, text, r.faults.Last().Kind.Remark) })
 		}
+	}
+	return nil
+}
+
+// afterChange delivers the messages before message i as the fault-free run did, passes change to
+// [run.changeBrokers], and then delivers message i. It returns the final states that would be right.
+func (r *run) afterChange(i int, change func(*link) (string, error)) ([]state.Snapshot, error) {
+	if err := r.replay(0, i); err != nil {
+		return nil, err
+	}
+	if err := r.changeBrokers(change); err != nil {
+		return nil, err
 	}
 	want := r.faultFree.after(i)
 	if r.faultFree.Works[i].Delivery != nil {

@@ -115,6 +115,9 @@ func (p *Process) link(backend *op.Backend) (_ *link, err error) {
 		if err != nil {
 			return nil, err
 		}
+		if broker, ok := l.server.(op.Partitioner); ok && r.partitions > 0 {
+			broker.Spread(r.faultFree.PartitionedTopics(), r.partitions)
+		}
 		key.isStandby = p.IsStandby && !isStore(l)
 		r.open[key] = l.server
 	}
@@ -130,6 +133,9 @@ func (p *Process) link(backend *op.Backend) (_ *link, err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	p.links = append(p.links, l)
+	if c, ok := l.Client.(op.Committer); ok && r.watch.KeepsOffsets {
+		c.ExpectNoCommits()
+	}
 	if p.hasEnded() {
 		l.Cut()
 	}
@@ -160,7 +166,12 @@ func (p *Process) Send(d op.Delivery) error {
 		}
 		return d.Try(d.Body)
 	})
+	storage := op.OnDisk
+	if err == nil && d.Storage != nil {
+		storage, err = d.Storage()
+	}
 	r.locked(func() {
+		p.work.Storage = storage
 		p.work.hasArrived = err == nil
 		p.Advances(time.Now())
 	})
@@ -240,14 +251,13 @@ const (
 // passed, so that stored leases and backoffs end. by must be anHour or aDay. The caller must not
 // hold run.mu.
 func (r *run) shiftTimes(by time.Duration) error {
+	text := ""
 	r.locked(func() {
-		r.clock.Shifts = append(slices.Clip(r.clock.Shifts), by)
 		if r.system.mayLease() {
-			length := map[time.Duration]string{anHour: "an hour", aDay: "a day"}[by]
-			r.trace.Begins(judge.Nobody, length+" passes, so that stored leases and backoffs end", "")
+			text = map[time.Duration]string{anHour: "an hour", aDay: "a day"}[by] + " passes, so that stored leases and backoffs end"
 		}
 	})
-	fixed := r.placeholders.FixedTimes(time.Now().Add(-2 * aDay))
+	fixed := r.recordShift(by, text)
 	return r.eachStore(func(s op.Store) error { return s.ShiftTimes(by, fixed) })
 }
 

@@ -47,7 +47,9 @@ func (r *run) checkStopAt() error {
 	r.locked(func() { topics = slices.Clone(r.stoppable) })
 	for _, pattern := range r.StopAt {
 		text := fmt.Sprintf("the pattern %q in StopAt matches no publish", pattern)
-		if slices.ContainsFunc(topics, func(topic string) bool { return selects([]string{pattern}, topic) }) {
+		// The service may publish to an ignored topic at any time, as a timer does, or not in this run.
+		if slices.Contains(r.Ignore, pattern) ||
+			slices.ContainsFunc(topics, func(topic string) bool { return selects([]string{pattern}, topic) }) {
 			continue
 		}
 		switch {
@@ -85,6 +87,20 @@ func (r *run) suggestStopAt(err error) error {
 	}
 	return fmt.Errorf("%w.\nThe program also consumes what it publishes. If it cannot finish those messages in this test, add to the Service: StopAt: []string{%s}",
 		err, quoted(slices.Concat(r.StopAt, patternsFor(topics))))
+}
+
+// withTimerAdvice returns err, an error about the fault-free runs of a program. If the program has
+// published while it had no message, it adds the advice for a timer.
+func (t *Test) withTimerAdvice(err error) error {
+	var topics []string
+	for _, r := range t.kept {
+		r.locked(func() { topics = append(topics, r.idleTopics...) })
+	}
+	if err == nil || topics == nil {
+		return err
+	}
+	return fmt.Errorf("%w\nThe program publishes while it has no message. If a timer does that, add %s to Ignore and to StopAt",
+		err, quoted(patternsFor(topics)))
 }
 
 // wildcard matches the characters that must be escaped in a StopAt pattern to stand for themselves.

@@ -122,6 +122,9 @@ type Test struct {
 	// otherOrders caches the results of [Test.finalStateOf]: the final state for each other order
 	// of the messages that was tried.
 	otherOrders map[string][]state.Snapshot
+	// serialRuns caches the results of [Test.serial]. It maps two indexes of messages, as a [2]int, to a
+	// function that returns their [serialRun].
+	serialRuns *sync.Map
 	// addedByRestart returns the result of [Test.restartBetweenMessages]. Only its first call makes
 	// a run.
 	addedByRestart func() []state.Difference
@@ -162,7 +165,8 @@ func (t *Test) Explore() (scenarios []*plan.Scenario, notes []string, err error)
 	}
 	t.findings = t.template.findings
 	if t.profile != nil {
-		return t.exploreProgram()
+		scenarios, notes, err = t.exploreProgram()
+		return scenarios, notes, t.withTimerAdvice(err)
 	}
 	return t.planScenarios(t.makeFaultFreeRunOfFunction)
 }
@@ -178,6 +182,7 @@ func (t *Test) planScenarios(makeFaultFreeRun func() error) (scenarios []*plan.S
 	t.placeholders.UniqueKeys = t.template.uniqueKeys
 	t.placeholders.IsCode = t.vocabulary.isCode
 	t.faultFreeRun = faultFreeRun{}
+	t.serialRuns = new(sync.Map)
 	if err := makeFaultFreeRun(); errors.Is(err, errRandomCodes) {
 		for _, r := range t.kept {
 			r.stopAll()
@@ -260,7 +265,7 @@ func (t *Test) Finish() error {
 		// as it was, as after a heartbeat.
 		return err
 	}
-	return r.explainLateWork()
+	return t.withTimerAdvice(r.explainLateWork())
 }
 
 // Close waits for the scenarios that are being executed, releases the servers of all runs, and

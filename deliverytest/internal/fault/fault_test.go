@@ -42,9 +42,10 @@ func TestNames(t *testing.T) {
 		redelivery = anyFault + ", duplicate, late duplicate, overtaking, duplicate race, expired lock, " +
 			"backlog, unreadable message, shutdown, cut connection, rebalance"
 		all = "crash, no confirmation, failure, outage, deadlock, late answer, rate limit, lost answer, " +
-			"broker restart, no queue, " +
-			"duplicate, late duplicate, order, late, overtaking, duplicate race, race, two relays, expired lock, " +
-			"backlog, unreadable message, shutdown, first start, cut connection, rebalance"
+			"broker restart, no queue, hang-up, error path, delayed restart, " +
+			"duplicate, late duplicate, delayed duplicate, order, late, overtaking, partitions, slow partition, " +
+			"duplicate race, race, request race, overlap, two relays, slow relay, expired lock, " +
+			"backlog, lost backlog, unreadable message, shutdown, first start, cut connection, rebalance"
 	)
 	for want, selects := range map[string]func(*Kind) bool{
 		anyFault:   func(k *Kind) bool { return k.IsNamed("fault") },

@@ -155,9 +155,19 @@ func (f *Injection) MayBeCounted() bool {
 	})
 }
 
-// isInjected reports whether the fault is no longer pending, not counting a fault that only pauses
-// a process so that another process can race with it.
-func (f *Injection) isInjected() bool { return f.Phase != Pending && !f.Kind.IsRace() }
+// isInjected reports whether the fault is no longer pending, not counting a fault that only lets
+// other work go first, as the pause of a race does.
+func (f *Injection) isInjected() bool { return f.Phase != Pending && !f.Kind.OnlyInterleaves() }
+
+// LaterOperations returns the statements and calls that have followed the fault within the same
+// delivery of a message.
+func (f *Injection) LaterOperations() []op.Operation {
+	if f.work == nil {
+		return nil
+	}
+	at := slices.IndexFunc(f.work.Operations, func(o op.Operation) bool { return o.ID() == f.Operation })
+	return f.work.Operations[at+1:]
+}
 
 // isDown reports whether the fault is an outage that has begun and has not ended yet.
 func (f *Injection) isDown() bool { return f.Phase == Active && f.Kind.Then == KeepFailing }

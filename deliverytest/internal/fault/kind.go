@@ -20,6 +20,12 @@ type Kind struct {
 	// Fix is the usual fix for a bug that this kind of fault shows. It is zero for the class
 	// [AnyFault], in which the fix depends on where the fault has hit and on what has gone wrong.
 	Fix Fix
+	// OrderFix is the usual fix if this kind of fault shows messages in a wrong order. It is zero if
+	// the fix is that for a relay which skips a failed row.
+	OrderFix Fix
+	// Family is the name of another kind whose reports this kind shares, since the same bugs cause
+	// their wrong results. It is "" for most kinds.
+	Family string
 
 	// Fits reports whether this fault applies to a statement, publish or other call of the service,
 	// so that a scenario injects it there. It is nil for a kind that is not tried at each call.
@@ -50,6 +56,9 @@ type Kind struct {
 	// IsPlainDuplicate is true if a message simply comes twice, while nothing fails. A wrong
 	// result of such a scenario shows that the handler is not idempotent.
 	IsPlainDuplicate bool
+	// LeavesDuplicates is true if the scenario does not judge duplicate messages, because the
+	// scenarios of another kind do.
+	LeavesDuplicates bool
 	// IsAcceptedByName is true if a test can tolerate every failure under this kind of fault by
 	// passing just the kind's name to Service.Accept, as in Accept("race", reason).
 	IsAcceptedByName bool
@@ -160,11 +169,17 @@ const (
 	Terminate
 	// Yield pauses the process, and lets the other process of a race go on.
 	Yield
+	// SendNext holds back the statement or call, and gives the same process its next message.
+	SendNext
+	// Abandon holds back the statement or call, and lets the caller of the request hang up.
+	Abandon
 )
 
-// IsRace reports whether e only pauses a process so that a second process can race with it. Nothing
-// fails in that case.
+// IsRace reports whether e only pauses a process so that a second process can race with it.
 func (e Effect) IsRace() bool { return e.Then == Yield || e.Before == op.Hold }
+
+// OnlyInterleaves reports whether e only lets other work go first. Nothing fails in that case.
+func (e Effect) OnlyInterleaves() bool { return e.IsRace() || e.Then == SendNext }
 
 // IsAmbiguous reports whether e lets a statement or call take effect, although its caller gets an
 // error.

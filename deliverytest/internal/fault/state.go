@@ -181,6 +181,11 @@ func (s *State) IsReached() bool { return len(s.Injections) > 0 && !s.IsPending(
 // hung, or a process has crashed. The pause of a race does not count.
 func (s *State) IsInjected() bool { return s.has((*Injection).isInjected) }
 
+// HasGivenError reports whether a fault has made a statement or call return an error.
+func (s *State) HasGivenError() bool {
+	return s.has(func(f *Injection) bool { return f.failures != nil })
+}
+
 // IsDown reports whether an outage is going on.
 func (s *State) IsDown() bool { return s.has((*Injection).isDown) }
 

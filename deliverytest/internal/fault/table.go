@@ -6,9 +6,11 @@ import "github.com/deliverylint/deliverylint/deliverytest/internal/op"
 // are in the order of this table.
 var Table = []*Kind{
 	Crash, NoConfirmation, Failure, Outage, Deadlock, AmbiguousFailure, RateLimit, LostResponse, BrokerRestart, NoQueue,
-	Duplicate, LateDuplicate, Order, Late, Overtaking,
-	DuplicateRace, Race, TwoRelays, ExpiredLock,
-	Backlog, MalformedMessage, Shutdown, FirstStart, CutConnection, Rebalance,
+	HangUp, ErrorPath, DelayedRestart,
+	Duplicate, LateDuplicate, DelayedDuplicate, Order, Late, Overtaking,
+	Partitions, SlowPartition,
+	DuplicateRace, Race, RequestRace, Overlap, TwoRelays, SlowRelay, ExpiredLock,
+	Backlog, LostBacklog, MalformedMessage, Shutdown, FirstStart, CutConnection, Rebalance,
 	Pause, Hold, Delay,
 }
 
@@ -20,6 +22,10 @@ var (
 	guard = Fix{"store a version, and to skip a message that is older than the row", "assignstate"}
 	// lock is the fix for two handlers that both act on what they have read.
 	lock = Fix{"check and write in one statement, or under a lock or a unique key", "checkthenact"}
+	// lockFirst is the fix for two handlers whose events are not in the order of their commits.
+	lockFirst = Fix{"lock the entity's row first, and then to store its event in an outbox in the same transaction", "publishoutsidetx"}
+	// key is the fix for events about one entity that go to different partitions.
+	key = Fix{"give the events of one entity the same key, and to use a balancer that hashes the key", "publishunkeyed"}
 	// confirm is the fix for a message that the broker loses without an error.
 	confirm = Fix{"wait until the broker confirms that it has stored the message durably", "publishunconfirmed"}
 )
@@ -85,12 +91,46 @@ var (
 	}
 )
 
+// These faults hit one operation too, but package plan chooses that operation.
+var (
+	// HangUp lets the caller of a request go away during a statement or call, as after a timeout.
+	HangUp = &Kind{
+		Name: "hang-up", Effect: Effect{Then: Abandon, Remark: "the caller HANGS UP, and then this goes on"},
+		Fix: Fix{Text: "make all effects in one transaction, or to detach the context with context.WithoutCancel before the first write"},
+	}
+	// ErrorPath fails a write or publish that the service makes only after another failure, such as
+	// that of a dead letter.
+	ErrorPath = &Kind{
+		Name: "error path", Effect: Effect{Before: op.Fail, Remark: "FAILS too"},
+		Fix: Fix{"return this second error too, so that the message comes again or the work is finished later", "earlyack"},
+	}
+	// DelayedRestart kills the process after an HTTP request whose idempotency key contains the time,
+	// and lets a day pass before the next process starts.
+	DelayedRestart = &Kind{
+		Name: "delayed restart", Effect: Crash.Effect,
+		Fix: Fix{"make the key from the message's ID, or to store the key before the first attempt", "effectunkeyed"},
+	}
+)
+
+// These faults give a Kafka topic many partitions.
+var (
+	// Partitions shows to which partitions the service's producer sends events that must stay in order.
+	Partitions = &Kind{Name: "partitions", OrderFix: key}
+	// SlowPartition delays the events that a service publishes to itself, so that later events in other
+	// partitions come first.
+	SlowPartition = &Kind{Name: "slow partition", Fix: key}
+)
+
 // These faults deliver messages a second time, or in another order.
 var (
 	// Duplicate delivers a message again right after it was acknowledged.
 	Duplicate = &Kind{Name: "duplicate", Class: Redelivery, Fix: deduplicate, IsPlainDuplicate: true}
 	// LateDuplicate delivers a message again after all later messages.
 	LateDuplicate = &Kind{Name: "late duplicate", Class: Redelivery, Fix: guard}
+	// DelayedDuplicate delivers a message again after 50 minutes have passed in the databases.
+	DelayedDuplicate = &Kind{Name: "delayed duplicate", Fix: Fix{
+		"remember a message for as long as the broker may deliver it again, which is usually days", "missinginbox",
+	}}
 	// Order delivers the messages in another order.
 	Order = &Kind{Name: "order", Fix: guard}
 	// Late delivers a message after a newer message. The stale message should then change nothing.
@@ -102,14 +142,27 @@ var (
 	}}
 )
 
-// These faults run two replicas of the service at the same time.
+// These faults make the service work on two things at the same time, mostly in two replicas.
 var (
 	// DuplicateRace gives the same message to two replicas.
 	DuplicateRace = &Kind{Name: "duplicate race", Class: Redelivery, Fix: lock}
 	// Race gives two different messages to two replicas.
-	Race = &Kind{Name: "race", Fix: lock, IsAcceptedByName: true}
+	Race = &Kind{Name: "race", Fix: lock, OrderFix: lockFirst, IsAcceptedByName: true}
+	// RequestRace gives two requests, or the same request twice, to two replicas.
+	RequestRace = &Kind{Name: "request race", Family: Race.Name, Fix: lock, OrderFix: lockFirst}
+	// Overlap gives one process its next message or request while it is working on the previous one.
+	Overlap = &Kind{
+		Name: "overlap", Family: Race.Name, OrderFix: lockFirst,
+		Effect: Effect{Then: SendNext, Remark: "WAITS, while the process gets more work"},
+		Fix:    Fix{"share no variable between handlers, and to check and write in one statement or under a lock", "checkthenact"},
+	}
 	// TwoRelays lets the outbox relays of two replicas read the same rows.
 	TwoRelays = &Kind{Name: "two relays", Fix: Fix{"let a relay lock the rows that it sends", "outboxrelay"}}
+	// SlowRelay pauses a relay before its publish, while another replica stores and relays a later event.
+	SlowRelay = &Kind{
+		Name: "slow relay", Effect: Pause.Effect, LeavesDuplicates: true, Fix: TwoRelays.Fix,
+		OrderFix: Fix{"let only one relay at a time send the events of a key, which SKIP LOCKED does not ensure", "outboxrelay"},
+	}
 	// ExpiredLock pauses a replica during a race, and deletes a lock that the replica holds.
 	ExpiredLock = &Kind{
 		Name: "expired lock", Class: Redelivery,
@@ -128,6 +181,11 @@ var (
 	Backlog = &Kind{
 		Name: "backlog", Class: Redelivery, Effect: Effect{Hang: ForOnePeriod, Remark: "is SLOW"},
 		Fix: Fix{Text: "keep messages apart that are handled at once or in one batch, including duplicates"},
+	}
+	// LostBacklog restarts the broker while messages wait for a program in a queue that is not durable.
+	LostBacklog = &Kind{
+		Name: "lost backlog", Effect: Effect{Remark: "RESTART"},
+		Fix: Fix{Text: "declare the queue as durable, or to give the stream file storage"},
 	}
 	// MalformedMessage puts a message that cannot be decoded in front of a valid message.
 	MalformedMessage = &Kind{

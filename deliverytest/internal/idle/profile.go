@@ -154,6 +154,8 @@ type Profile struct {
 	// Listens is the number of LISTEN statements after which a program has started, if it shows no
 	// other sign of that, such as a port or a poll. It is 0 for any other program.
 	Listens int
+	// KeepsOffsets is true if the program never commits an offset to its broker.
+	KeepsOffsets bool
 }
 
 // Clone returns a copy of p that later learning does not change.
@@ -166,7 +168,7 @@ func (p *Profile) Clone() *Profile {
 // Lasting returns the part of p from which a new fault-free run starts learning: the background
 // queries, the sign of its start, and the time for which the program may delay work in memory.
 func (p *Profile) Lasting() *Profile {
-	lasting := &Profile{shapes: map[string]usage{}, lag: p.lag, Listens: p.Listens}
+	lasting := &Profile{shapes: map[string]usage{}, lag: p.lag, Listens: p.Listens, KeepsOffsets: p.KeepsOffsets}
 	for shape, u := range p.shapes {
 		if u.role == background {
 			u.last = time.Time{}

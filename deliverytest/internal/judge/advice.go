@@ -163,6 +163,10 @@ func (j *Judge) usualFix(g *group) fault.Fix {
 		return fault.Fix{Text: "send the same request with each attempt, and to give each other request a key of its own", Rule: "effectunkeyed"}
 	case w.isInconclusive, w.name == string(RareExit):
 		return fault.Fix{}
+	case w.Name == state.OrderOfMessages:
+		return fault.Fix{Text: "handle the messages of one key one after the other, or to skip a message that is older than the row", Rule: "assignstate"}
+	case w.Kind == state.Reordered && g.Kind.OrderFix.Text != "":
+		return g.Kind.OrderFix
 	case w.Kind == state.Reordered:
 		return fault.Fix{Text: "send the rows of one key in the order of a sequence, and to stop at the first failure", Rule: "outboxrelay"}
 	case has(isRepeatedCall):

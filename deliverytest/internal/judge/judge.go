@@ -12,6 +12,7 @@
 package judge
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -108,19 +109,20 @@ type Verdict struct {
 func (j *Judge) Decide(s *plan.Scenario, outcomes []*Outcome, pattern string) Verdict {
 	j.judged++
 	if len(outcomes) == 0 {
-		return Verdict{Passed, "the service does not try again, so this is the same as the scenario " + s.Shorter.Label()}
+		return Verdict{Passed, s.WhyNoRun}
 	}
 	failedBefore := len(j.failed)
 	fail := func(o *Outcome, results ...wrongResult) {
-		j.failed = append(j.failed, &failure{s, o, results, outcomes, pattern})
+		tries := slices.DeleteFunc(slices.Clone(outcomes), func(other *Outcome) bool { return other.Variant != o.Variant })
+		j.failed = append(j.failed, &failure{cmp.Or(o.Variant, s), o, results, tries, pattern})
 	}
 	var accepted []string
 	for _, o := range outcomes {
 		if o.Err != nil && o.problem() == Misuse {
-			return Verdict{Aborted, j.explainMisuse(s, o)}
+			return Verdict{Aborted, j.explainMisuse(cmp.Or(o.Variant, s), o)}
 		}
 		j.tolerated = addNew(j.tolerated, o.Tolerated...)
-		results, used := j.unaccepted(s, o)
+		results, used := j.unaccepted(cmp.Or(o.Variant, s), o)
 		j.used = addNew(j.used, used...)
 		for _, c := range o.KeyConflicts {
 			if i := slices.IndexFunc(j.Accepted, c.IsCoveredBy); i >= 0 {
@@ -166,7 +168,7 @@ type group struct {
 //     results. A missing inbox thus gets one report, and not one for each kind of fault.
 //   - "fault", for any other crash or error.
 //   - "", for a result that stands alone.
-//   - The name of f's kind of fault, such as "race", in any other case.
+//   - The family or else the name of f's kind of fault, such as "race", in any other case.
 func (j *Judge) familyOf(f *failure) string {
 	isAlikeDuplicate := func(other *failure) bool {
 		return other.Kind.IsPlainDuplicate && slices.Equal(namesOf(other.results), namesOf(f.results))
@@ -179,7 +181,7 @@ func (j *Judge) familyOf(f *failure) string {
 	case f.Kind.IsIn(fault.AnyFault):
 		return fault.AnyFault.String()
 	}
-	return f.Kind.Name
+	return cmp.Or(f.Kind.Family, f.Kind.Name)
 }
 
 // groups groups the failures so far. Each group shows its first plain duplicate, or else the first

@@ -1,6 +1,9 @@
 package judge
 
-import "github.com/deliverylint/deliverylint/deliverytest/internal/state"
+import (
+	"github.com/deliverylint/deliverylint/deliverytest/internal/plan"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/state"
+)
 
 // This file defines the facts about a finished scenario from which this package decides whether the
 // scenario passes.
@@ -8,6 +11,9 @@ import "github.com/deliverylint/deliverylint/deliverytest/internal/state"
 // An Outcome is what running a scenario has produced: the differences from the expected final
 // state, or an error, and the trace.
 type Outcome struct {
+	// Variant is the scenario that was run, if the planned scenario stands for several; see
+	// [plan.FaultFreeRun.Variants]. It is nil otherwise.
+	Variant *plan.Scenario
 	// Differences lists how the scenario's final state differs from the closest right state, apart
 	// from the tolerated differences.
 	Differences []state.Difference

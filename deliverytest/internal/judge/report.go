@@ -103,8 +103,10 @@ func (f *failure) headline() string {
 		return "The service does not finish its work if " + f.When + "."
 	case w.isHalfDone:
 		return "The request is not atomic if " + f.When + "."
+	case w.Name == state.OrderOfMessages:
+		return "Messages take effect in a wrong order if " + f.When + "."
 	case w.Kind == state.Reordered:
-		return "Messages are published in a wrong order if " + f.When + "."
+		return "Consumers can get messages in a wrong order if " + f.When + "."
 	case f.Kind.IsPlainDuplicate:
 		return capitalized(f.Subject) + " is applied twice if the broker redelivers it."
 	}

@@ -104,6 +104,7 @@ func (t *Tolerance) Differences(
 		isAfterRelayFault := t.Faults.IsInjected() && t.Faults.Last().IsInRelay
 		for _, d := range diff(expected.Without(ignored...), got.Without(ignored...)) {
 			switch {
+			case d.Kind == state.Duplicate && t.Faults.Last().Kind.LeavesDuplicates: // another scenario judges it
 			case d.ID != state.NoID && t.Relay.sendsTo(d.Source) && t.Relay.maySendTwice(&t.Faults):
 				reasons = addNew(reasons, d.Name+", which a relay sends with the same ID")
 			case d.ID == state.MessageID && slices.Contains(t.Unconfirmed, d.Source):

@@ -55,7 +55,7 @@ func (j *Judge) wrongResultsOf(s *plan.Scenario, o *Outcome) (results []wrongRes
 		return []wrongResult{w}
 	case o.Done != nil:
 		results = halfDone(o)
-	case len(o.Differences) == 0 && j.AcksEarly && len(s.Faults) == 0:
+	case len(o.Differences) == 0 && j.AcksEarly && len(s.Faults) == 0 && s.Plainer == nil:
 		// The final state may be right only because the program has not handled the duplicate yet.
 		// After an injected fault, by contrast, a right final state shows that the work is done.
 		results = append(results, doubt(earlyAck,

@@ -34,11 +34,14 @@ const (
 
 // NameOf returns what reports call the message with the given index. For the index 0, that is
 // "request 1" if m is Requests, and "message 1" otherwise.
-func (m Method) NameOf(message int) string {
+func (m Method) NameOf(message int) string { return fmt.Sprintf("%s %d", m.noun(), message+1) }
+
+// noun returns what reports call the things that the test sends: "request" or "message".
+func (m Method) noun() string {
 	if m == Requests {
-		return fmt.Sprintf("request %d", message+1)
+		return "request"
 	}
-	return fmt.Sprintf("message %d", message+1)
+	return "message"
 }
 
 // A FaultFreeRun describes what the service has done when the test delivered each message once, in
@@ -52,6 +55,10 @@ type FaultFreeRun struct {
 	// AcksEarly is true if a program has used a database or an HTTP API for a message after its
 	// last acknowledgement, or has not acknowledged a message at all.
 	AcksEarly bool
+	// KeepsOffsets is true if a program never commits an offset to its broker, as one does that stores
+	// its offsets in its database. That does not count as an early acknowledgement, since the broker
+	// keeps the messages.
+	KeepsOffsets bool
 	// HasBroker is true if the program of an end-to-end test connects to a message broker.
 	HasBroker bool
 	// LacksSignals is true if the operating system has no SIGTERM with which to ask a program to
@@ -87,6 +94,8 @@ type Work struct {
 	// with which key. It is nil if the message did not go through a broker, as with an HTTP request
 	// or an in-process test.
 	Delivery *op.Delivery
+	// Storage says how the broker has kept the message, if Delivery is set.
+	Storage op.Storage
 }
 
 // Operations returns the statements and calls that the message handler has made, and the statements
@@ -107,7 +116,7 @@ func (run *FaultFreeRun) Operations() (handlers, relays []op.Operation) {
 // Divide also sets run.AcksEarly if the handler goes on working after its last acknowledgement, or
 // never acknowledges the message.
 func (run *FaultFreeRun) Divide(all *op.Work, isRelay func(shape string) bool) {
-	w := Work{Delivery: all.Delivery}
+	w := Work{Delivery: all.Delivery, Storage: all.Storage}
 	worksAfterAck := false
 	for _, o := range all.Routed(len(all.Operations)) {
 		switch {
@@ -133,7 +142,8 @@ func (run *FaultFreeRun) Divide(all *op.Work, isRelay func(shape string) bool) {
 	}
 	w.FirstRound = w.Relay
 	run.Works = append(run.Works, w)
-	run.AcksEarly = run.AcksEarly || worksAfterAck || !slices.Contains(w.Acks, op.Acknowledgement.First())
+	isEarly := worksAfterAck || !slices.Contains(w.Acks, op.Acknowledgement.First())
+	run.AcksEarly = run.AcksEarly || isEarly && !(run.KeepsOffsets && w.Delivery != nil)
 }
 
 // faultTargets selects, from the given statements and calls, the operations at which faults are
@@ -180,6 +190,13 @@ func (run *FaultFreeRun) SilentMessages(m Method) (notes []string) {
 		}
 	}
 	return notes
+}
+
+// AreSentInOrder reports whether the broker gives the messages i and j to one process in the order in
+// which they were sent. They have the same topic and, on a broker with partitions, the same key.
+func (run *FaultFreeRun) AreSentInOrder(i, j int) bool {
+	a, b := run.Works[i].Delivery, run.Works[j].Delivery
+	return run.staysInOrder(i, j) || a != nil && b != nil && a.Log == "" && a.Topic == b.Topic
 }
 
 // staysInOrder reports whether the broker guarantees that one consumer gets the messages i and j

@@ -2,6 +2,7 @@ package plan
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -104,25 +105,27 @@ func TestScenarios(t *testing.T) {
 		note string
 	}{
 		{name: "a transaction", method: Messages, run: inProcessRun(1, []string{"BEGIN", "UPDATE a", "COMMIT"}), want: `
-			1/duplicate; 1/duplicate race at COMMIT; 1/crash at BEGIN; 1/failure at BEGIN; 1/outage at BEGIN
+			1/duplicate; 1/delayed duplicate; 1/duplicate race at COMMIT; 1/crash at BEGIN; 1/failure at BEGIN; 1/outage at BEGIN
 			1/crash at UPDATE a; 1/failure at UPDATE a; 1/outage at UPDATE a; 1/crash at COMMIT; 1/failure at COMMIT
-			1/outage at COMMIT; 1/late answer at COMMIT; 1/crash at acknowledgement`},
+			1/outage at COMMIT; 1/late answer at COMMIT; 1/crash at acknowledgement; 1/error path`},
 		{name: "two messages", method: Messages, run: inProcessRun(2, []string{"UPDATE a"}), want: `
-			1/duplicate; 1/late duplicate; 1/duplicate race within UPDATE a
-			2/duplicate; 2/duplicate race within UPDATE a
+			1/duplicate; 1/late duplicate; 1/delayed duplicate; 1/duplicate race within UPDATE a
+			2/duplicate; 2/delayed duplicate; 2/duplicate race within UPDATE a
 			messages 1 and 2/race within UPDATE a
 			messages 2 and 1/race within UPDATE a
 			1/crash at UPDATE a; 1/failure at UPDATE a; 1/outage at UPDATE a; 1/late answer at UPDATE a
 			1/crash at acknowledgement
 			2/crash at UPDATE a; 2/failure at UPDATE a; 2/outage at UPDATE a; 2/late answer at UPDATE a
-			2/crash at acknowledgement`},
+			2/crash at acknowledgement; 1/error path; 2/error path`},
 		{name: "the risks of a publish", method: Requests, run: inProcessRun(1, []string{"publish unconfirmed", "publish transient", "publish foreign"}), want: `
 			request 1/crash at publish unconfirmed; request 1/no confirmation at publish unconfirmed
 			request 1/crash at publish transient; request 1/failure at publish transient
 			request 1/outage at publish transient; request 1/late answer at publish transient
 			request 1/broker restart at publish transient; request 1/crash at publish foreign
 			request 1/failure at publish foreign; request 1/outage at publish foreign
-			request 1/late answer at publish foreign; request 1/no queue at publish foreign`},
+			request 1/late answer at publish foreign; request 1/no queue at publish foreign
+			request 1/error path; request 1/request race at publish transient; request 1/request race at publish foreign
+			request 1/hang-up at publish unconfirmed; request 1/hang-up at publish transient; request 1/hang-up at publish foreign`},
 		{name: "a relay", method: Requests, run: inProcessRun(1, nil, "SELECT outbox", "publish unconfirmed"), want: `
 			request 1/crash at relay SELECT outbox; request 1/failure at relay SELECT outbox; request 1/outage at relay SELECT outbox
 			request 1/crash at relay publish unconfirmed; request 1/no confirmation at relay publish unconfirmed
@@ -142,15 +145,16 @@ func TestScenarios(t *testing.T) {
 		{name: "orders", method: AnyOrder, run: inProcessRun(3, nil), want: `
 			messages 2 1/order; messages 1 3 2/order; messages 3 1 2/order; messages 2 3 1/order; messages 3 2 1/order`},
 		{name: "each message of a program gets its faults, and one key stays in order", method: Messages, run: endToEndRun(2, &op.Delivery{Log: "t", Key: "k", Body: "{}"}, "SELECT a", "UPDATE a", ack), want: `
-			1/duplicate; 1/late duplicate; 1/duplicate race at UPDATE a; 1/duplicate race within UPDATE a
-			2/duplicate; 2/duplicate race at UPDATE a; 2/duplicate race within UPDATE a
+			1/duplicate; 1/late duplicate; 1/delayed duplicate; 1/duplicate race at UPDATE a; 1/duplicate race within UPDATE a
+			2/duplicate; 2/delayed duplicate; 2/duplicate race at UPDATE a; 2/duplicate race within UPDATE a
 			1/crash at SELECT a; 1/failure at SELECT a; 1/outage at SELECT a; 1/crash at UPDATE a; 1/failure at UPDATE a
 			1/late answer at UPDATE a; 1/crash at acknowledgement; 1/overtaking at SELECT a
 			2/crash at SELECT a; 2/failure at SELECT a; 2/outage at SELECT a; 2/crash at UPDATE a; 2/failure at UPDATE a
 			2/late answer at UPDATE a; 2/crash at acknowledgement
 			backlog/backlog at SELECT a; backlog/failure at SELECT a; backlog/shutdown at SELECT a
 			backlog/unreadable message
-			2/rebalance`},
+			2/rebalance; 1/error path; 2/error path
+			messages 1 and 2/overlap at SELECT a; messages 1 and 2/overlap at UPDATE a`},
 		{name: "the relay of a program", method: Requests, run: endToEndRun(2, nil, ack, "poll SELECT statistics", "poll SELECT outbox", "publish t", "acknowledgement of t"), want: `
 			request 1/failure at poll SELECT outbox; request 1/crash at publish t; request 1/failure at publish t
 			request 1/outage at publish t; request 1/late answer at publish t; request 1/crash at acknowledgement of t
@@ -159,33 +163,34 @@ func TestScenarios(t *testing.T) {
 			request 2/outage at publish t; request 2/late answer at publish t; request 2/crash at acknowledgement of t
 			request 1/two relays at publish t
 			relay's backlog/failure at publish t; relay's backlog/failure at publish t (2)
-			relay's backlog/shutdown at publish t`},
+			relay's backlog/shutdown at publish t; requests 1 and 2/slow relay at publish t`},
 		{name: "an early acknowledgement", method: Messages, run: endToEndRun(1, &op.Delivery{}, ack, "UPDATE a"), want: `
 			1/crash at UPDATE a; 1/failure at UPDATE a; 1/outage at UPDATE a; 1/late answer at UPDATE a
-			1/crash at acknowledgement; 1/duplicate`,
+			1/crash at acknowledgement; 1/duplicate; 1/delayed duplicate; 1/error path`,
 			note: "the program acknowledges before its work or not at all, so that nothing shows when a replica is done. These races are left out: \"duplicate race\""},
 		{name: "no acknowledgement", method: Messages, run: endToEndRun(2, &op.Delivery{}, "SELECT a"), want: `
 			1/crash at SELECT a; 1/failure at SELECT a; 1/outage at SELECT a
 			2/crash at SELECT a; 2/failure at SELECT a; 2/outage at SELECT a
-			1/duplicate; 1/late duplicate
-			2/duplicate`,
+			1/duplicate; 1/late duplicate; 1/delayed duplicate
+			2/duplicate; 2/delayed duplicate; 1/error path; 2/error path; messages 1 and 2/overlap at SELECT a`,
 			note: "no backlog, shutdown or cut connection is tried, since those need an acknowledgement after the work"},
 		{name: "a fallback relay", method: Requests, run: fallback, want: `
 			request 1/crash at publish t; request 1/failure at publish t; request 1/outage at publish t
 			request 1/late answer at publish t
-			request 1 after a failure/crash at relay publish t; request 1 after a failure/failure at relay publish t`},
+			request 1 after a failure/crash at relay publish t; request 1 after a failure/failure at relay publish t
+			request 1/error path; request 1/hang-up at publish t`},
 		{name: "no signals", method: Messages, run: noSignals, want: `
-			1/duplicate; 1/late duplicate
-			2/duplicate
+			1/duplicate; 1/late duplicate; 1/delayed duplicate
+			2/duplicate; 2/delayed duplicate
 			1/crash at SELECT a; 1/failure at SELECT a; 1/outage at SELECT a; 1/crash at acknowledgement
 			1/overtaking at SELECT a
 			2/crash at SELECT a; 2/failure at SELECT a; 2/outage at SELECT a; 2/crash at acknowledgement
 			backlog/backlog at SELECT a; backlog/failure at SELECT a
-			2/cut connection`,
+			2/cut connection; 1/error path; 2/error path; messages 1 and 2/overlap at SELECT a`,
 			note: "this system has no SIGTERM, so that no shutdown is tried"},
 		{name: "a fixed port", method: Messages, run: fixedPort, want: `
-			1/duplicate; 1/crash at UPDATE a; 1/failure at UPDATE a; 1/outage at UPDATE a; 1/late answer at UPDATE a
-			1/crash at acknowledgement`,
+			1/duplicate; 1/delayed duplicate; 1/crash at UPDATE a; 1/failure at UPDATE a; 1/outage at UPDATE a; 1/late answer at UPDATE a
+			1/crash at acknowledgement; 1/error path`,
 			note: "the program has the fixed port 8080, so that one process runs at a time. To avoid that, take its address from Process.Addr before Run. These races are left out: \"duplicate race\""},
 	} {
 		var got, want []string
@@ -203,6 +208,58 @@ func TestScenarios(t *testing.T) {
 		if !slices.Equal(got, want) || note != test.note {
 			t.Errorf("%s: got the note %q, and\n%s\nwant\n%s",
 				test.name, note, strings.Join(got, "\n"), strings.Join(want, "\n"))
+		}
+	}
+}
+
+// TestSelectedScenarios checks on what it depends whether a test gets the scenarios of one kind.
+func TestSelectedScenarios(t *testing.T) {
+	stored := func(storage op.Storage) *FaultFreeRun {
+		run := endToEndRun(2, &op.Delivery{Body: "{}"}, "UPDATE a", ack)
+		run.Works[0].Storage, run.Works[1].Storage = storage, storage
+		return run
+	}
+	partitioned := func(run *FaultFreeRun) *FaultFreeRun {
+		for _, w := range run.Works {
+			w.Handler[0].Message.HasPartition = true
+		}
+		return run
+	}
+	keepsOffsets := stored(op.OnDisk)
+	keepsOffsets.KeepsOffsets = true
+	for _, test := range []struct {
+		name   string
+		method Method
+		run    *FaultFreeRun
+		// kinds is a pattern for the names of the scenarios to look at.
+		kinds string
+		want  string
+	}{
+		{"a durable queue", Messages, stored(op.OnDisk), "lost backlog", ""},
+		{"a queue in memory", Messages, stored(op.InMemory), "lost backlog", "backlog/lost backlog"},
+		{"a broker that repeats nothing", Messages, stored(op.Unstored), "duplicate", ""},
+		{"offsets in the database", Messages, keepsOffsets, "race|unreadable", ""},
+		{"a broker without partitions", Requests, inProcessRun(2, []string{"publish t"}), "partition", ""},
+		{"one event", Requests, partitioned(inProcessRun(1, []string{"publish t"})), "partition", ""},
+		{"two events", Requests, partitioned(inProcessRun(2, []string{"publish t"})), "partition", "one process/partitions; new processes/partitions"},
+		{"a service reads its own events", Requests, partitioned(endToEndRun(2, nil, "publish t", ack, "acknowledgement of t")), "slow", "requests 1 and 2/slow partition"},
+		{"reads before the first write", Requests, inProcessRun(1, []string{"SELECT a", "UPDATE a", "SELECT b"}), "hang-up", "request 1/hang-up at UPDATE a; request 1/hang-up at SELECT b"},
+		{"a request through a broker", Requests, endToEndRun(1, &op.Delivery{}, "UPDATE a", ack), "hang-up|race", ""},
+		{
+			"two requests", Requests, inProcessRun(2, []string{"SELECT a", "SETNX k", "SELECT b", "DEL k"}), "(race|overlap|lock) at SELECT b",
+			"request 1/request race at SELECT b; requests 1 and 2/request race at SELECT b; requests 2 and 1/request race at SELECT b; " +
+				"request 2/request race at SELECT b; requests 1 and 2/overlap at SELECT b",
+		},
+	} {
+		scenarios, _ := Scenarios(test.method, test.run)
+		var got []string
+		for _, s := range scenarios {
+			if regexp.MustCompile(test.kinds).MatchString(s.Name()) {
+				got = append(got, s.Name())
+			}
+		}
+		if strings.Join(got, "; ") != test.want {
+			t.Errorf("%s: got %q, want %q", test.name, got, test.want)
 		}
 	}
 }

@@ -51,7 +51,14 @@ func (p planner) consumerBacklogs() (scenarios []*Scenario) {
 		// The goroutines of a program that stops often race with each other.
 		scenarios[len(scenarios)-1].ExtraRuns = 2
 	}
-	if second.Delivery.Malformed() != "" {
+	if first.Storage == op.InMemory || second.Storage == op.InMemory {
+		scenarios = append(scenarios, &Scenario{
+			Kind: fault.LostBacklog, Subject: "backlog", When: "messages 1 and 2 wait in the broker, and the broker restarts",
+			Script: LostBacklog, Messages: []int{0, 1}, Swap: 1, Faults: []fault.Fault{{Kind: fault.LostBacklog}}, IsLong: true,
+		})
+	}
+	// A malformed message moves the offset of the next, which would show if the program stores it.
+	if second.Delivery.Malformed() != "" && !p.KeepsOffsets {
 		scenarios = append(scenarios, &Scenario{
 			Kind: fault.MalformedMessage, Subject: "backlog", When: "a malformed message waits before message 1",
 			Script: Poison, Messages: []int{1, 0}, Faults: []fault.Fault{{Kind: fault.MalformedMessage}},
@@ -132,6 +139,28 @@ func (p planner) firstStart() []*Scenario {
 		Kind: fault.FirstStart, Subject: p.NameOf(0), When: p.NameOf(0) + " comes during the first start",
 		Script: FirstRequest, Messages: []int{0}, Faults: []fault.Fault{{Kind: fault.FirstStart, IsOptional: true}},
 	}}
+}
+
+// delayedRestarts returns a scenario for each message that leads to an HTTP request whose idempotency
+// key contains the time. The process crashes before it gets the response to that request.
+func (p planner) delayedRestarts() (scenarios []*Scenario) {
+	for i, w := range p.Works {
+		repeated := w.Relay
+		if p.Method == Messages && w.Storage != op.Unstored {
+			repeated = slices.Concat(w.Handler, w.Relay)
+		}
+		at := slices.IndexFunc(repeated, func(o op.Operation) bool { return o.HTTP.HasTimeInKey })
+		if at < 0 {
+			continue
+		}
+		response := repeated[at].ID()
+		response.Name.IsResponse = true
+		when := fmt.Sprintf("the process crashes after %s, and is started again a day later", repeated[at].ID())
+		s := p.withFault(i, fault.DelayedRestart, response, when)
+		s.Script = DelayedRestart
+		scenarios = append(scenarios, s)
+	}
+	return scenarios
 }
 
 // fallbackRelayFaults returns the scenarios for a fallback relay, which only sends what the handler

@@ -40,6 +40,14 @@ type Scenario struct {
 	// the same statement or call fails only once. If the service does not use the server again
 	// after that single failure, the outage would show nothing new, and is skipped.
 	Shorter *Scenario
+	// Plainer is set if this scenario only adds something to another, as a delay to a duplicate. It is
+	// that other scenario, which alone reports the wrong results that the two have in common.
+	Plainer *Scenario
+	// Causes is set for the scenario of an error path. It holds the scenarios whose faults may lead the
+	// service to that path.
+	Causes []*Scenario
+	// WhyNoRun says why the scenario passes without a run, if it turns out to need none.
+	WhyNoRun string
 	// ExtraRuns is how many more times than once the scenario is run, because chance decides what
 	// the service does in it. The scenario passes only if each run does.
 	ExtraRuns int
@@ -92,12 +100,44 @@ const (
 	// FirstRequest starts the program on a new database, and sends Messages[0] as soon as the
 	// program's port is open.
 	FirstRequest
+	// LostBacklog puts Messages into the broker while the program is down, restarts the broker, and
+	// then starts the program.
+	LostBacklog
+	// DelayedDuplicate delivers all messages up to Messages[0], lets time pass, and then delivers
+	// Messages[0] a second time.
+	DelayedDuplicate
+	// DelayedRestart injects a crash while the service handles Messages[0], and lets time pass before
+	// the next process starts.
+	DelayedRestart
+	// SlowRelay pauses one process while its relay has the rows of Messages[0], and meanwhile gives
+	// Messages[1] to a second process, whose relay runs too.
+	SlowRelay
+	// RequestRace is like Race, but does not repeat a request that fails.
+	RequestRace
+	// Overlap holds back a statement or call for Messages[0], and meanwhile gives Messages[1] to the
+	// same process.
+	Overlap
+	// HangUp lets the caller of the request Messages[0] hang up.
+	HangUp
+	// Spread delivers all messages to one process, whose topics have many partitions.
+	Spread
+	// SpreadOverReplicas is like Spread, but starts a new process for each message.
+	SpreadOverReplicas
+	// SlowPartition withholds what the service publishes to itself for Messages[0] until it has
+	// finished Messages[1], apart from what is in the same partition as a later event.
+	SlowPartition
 )
 
 // KeepsOrder reports whether s delivers each message for the first time in the test's order, and
 // only after the preceding message has been handled.
 func (s *Scenario) KeepsOrder() bool {
-	return s.Swap == 0 && s.Script != Order && s.Script != OutOfOrder
+	return s.Swap == 0 && !slices.Contains([]Script{Order, OutOfOrder, RequestRace, Overlap, SlowPartition}, s.Script)
+}
+
+// IsConcurrent reports whether the service handles the two elements of s.Messages at once, so that
+// either may take effect first.
+func (s *Scenario) IsConcurrent() bool {
+	return s.Script == Race && s.Swap > 0 || s.Script == RequestRace || s.Script == Overlap
 }
 
 // Label names the scenario's kind of fault and the statement or call at which its last fault is
@@ -145,16 +185,20 @@ type planner struct {
 // given fault-free run, in the order in which they are to be judged. The notes tell the user which
 // scenarios are left out, and why.
 func Scenarios(method Method, run *FaultFreeRun) (scenarios []*Scenario, notes []string) {
-	switch p := (planner{run, method}); {
+	p := planner{run, method}
+	faults := p.faults()
+	// common holds the scenarios that follow in both methods that inject faults.
+	common := slices.Concat(p.relayRaces(), p.production(), p.errorPaths(faults), p.delayedRestarts(), p.concurrency())
+	switch {
 	case method == Messages && run.AcksEarly:
 		// The program acknowledges before its work is done, or never. The faults come first,
 		// because a crash shows that the program then loses a message, whereas duplicates and races
 		// can neither prove nor rule out a bug.
-		scenarios = slices.Concat(p.faults(), p.duplicates(), p.races(), p.relayRaces(), p.production())
+		scenarios = slices.Concat(faults, p.duplicates(), p.races(), common)
 	case method == Messages:
-		scenarios = slices.Concat(p.duplicates(), p.races(), p.faults(), p.relayRaces(), p.production())
+		scenarios = slices.Concat(p.duplicates(), p.races(), faults, common)
 	case method == Requests:
-		scenarios = slices.Concat(p.faults(), p.relayRaces(), p.production())
+		scenarios = slices.Concat(faults, common)
 	case method == AnyOrder:
 		scenarios = slices.Concat(p.orders(), p.races())
 	default:
@@ -168,8 +212,8 @@ func Scenarios(method Method, run *FaultFreeRun) (scenarios []*Scenario, notes [
 		notes = append(notes,
 			"no backlog, shutdown or cut connection is tried, since those need an acknowledgement after the work")
 	}
-	// Remove all races if the program has a fixed port, and the races between handlers if it
-	// acknowledges early. leftOut collects the kinds of the removed races for a note to the user.
+	// Remove the races that cannot be run or judged. leftOut collects the kinds of the removed races for
+	// a note to the user.
 	var leftOut []string
 	note := ""
 	scenarios = slices.DeleteFunc(scenarios, func(s *Scenario) bool {
@@ -179,7 +223,11 @@ func Scenarios(method Method, run *FaultFreeRun) (scenarios []*Scenario, notes [
 		case run.FixedPort != 0:
 			note = fmt.Sprintf("the program has the fixed port %d, so that one process runs at a time. "+
 				"To avoid that, take its address from Process.Addr before Run", run.FixedPort)
-		case run.AcksEarly && s.Script != RelayRace:
+		case run.KeepsOffsets && s.Script != RelayRace:
+			// Each replica of a race has its own broker, whose offsets do not fit the stored ones.
+			note = "the program commits no offsets, so the test takes it to keep them in its database"
+		case run.AcksEarly && s.Script == Race && !s.IsConcurrent():
+			// Silence cannot show that a replica has skipped a duplicate.
 			note = "the program acknowledges before its work or not at all, so that nothing shows when a replica is done"
 		default:
 			return false
@@ -254,21 +302,31 @@ func ownerlessLockAt(o op.Operation, operations []op.Operation) string {
 }
 
 // duplicates returns the scenarios in which a message is delivered twice: twice in a row, again
-// after the test's last message, and to two replicas at once.
+// after the test's last message, again after some time, and to two replicas at once. A message that
+// its broker never repeats gets none.
 func (p planner) duplicates() (scenarios []*Scenario) {
 	last := len(p.Works) - 1
 	for i, w := range p.Works {
+		if w.Storage == op.Unstored {
+			continue
+		}
 		name := p.NameOf(i)
-		scenarios = append(scenarios, &Scenario{
+		plain := &Scenario{
 			Kind: fault.Duplicate, Subject: name, When: name + " comes twice",
 			Script: Duplicate, Messages: []int{i, i},
-		})
+		}
+		scenarios = append(scenarios, plain)
 		if i < last {
 			scenarios = append(scenarios, &Scenario{
 				Kind: fault.LateDuplicate, Subject: name, When: name + " comes again after " + p.NameOf(last),
 				Script: Duplicate, Messages: []int{i, last},
 			})
 		}
+		scenarios = append(scenarios, &Scenario{
+			Kind: fault.DelayedDuplicate, Subject: name, When: name + " comes again after 50 minutes",
+			Script: DelayedDuplicate, Messages: []int{i}, Plainer: plain,
+			WhyNoRun: "the service does not finish the scenario " + plain.Label() + " either",
+		})
 		if len(w.Handler) > 0 {
 			race := Scenario{
 				Kind: fault.DuplicateRace, Subject: name, When: "two replicas get " + name + " at once",
@@ -290,8 +348,8 @@ func (p planner) races() (scenarios []*Scenario) {
 		}
 		for _, pair := range [][]int{{j - 1, j}, {j, j - 1}} {
 			scenarios = append(scenarios, withPauses(Scenario{
-				Kind: fault.Race, Subject: fmt.Sprintf("messages %d and %d", pair[0]+1, pair[1]+1),
-				When:   fmt.Sprintf("two replicas get messages %d and %d at once", j, j+1),
+				Kind: fault.Race, Subject: p.pairName(pair[0], pair[1]),
+				When:   "two replicas get " + p.pairName(j-1, j) + " at once",
 				Script: Race, Messages: pair, Swap: j,
 			}, p.Works[pair[0]].Handler)...)
 		}
@@ -351,6 +409,7 @@ func (p planner) faultsAt(i int, operations []op.Operation, isRelay bool) (scena
 				hasOutageInTx = true
 			case isOutage:
 				s.Shorter = byKind[kind.Prolongs]
+				s.WhyNoRun = "the service does not try again, so this is the same as the scenario " + s.Shorter.Label()
 			}
 			scenarios = append(scenarios, s)
 			byKind[kind] = s

@@ -124,6 +124,51 @@ func (ph *Placeholders) eventKeys(rows []splitEntry) (keys [][]string) {
 	return keys
 }
 
+// WithoutCopies returns snap without the messages that equal an earlier message.
+func (snap Snapshot) WithoutCopies() (rest Snapshot) {
+	isSeen := map[entryKey]bool{}
+	for _, e := range snap {
+		if k := e.key(); !isSeen[k] {
+			isSeen[k] = strings.HasPrefix(e.Source, TopicPrefix)
+			rest = append(rest, e)
+		}
+	}
+	return rest
+}
+
+// OrderOfMessages is the name of the difference for two of the test's messages that have taken effect
+// in another order than the broker has delivered them. Users store it in calls of Service.Accept.
+const OrderOfMessages = "order of messages"
+
+// WrongOrder returns the difference for a topic whose consumers can get two messages in a wrong order.
+// source names the topic as [Entry.Source] does, and text describes the two messages.
+func WrongOrder(source, text string) Difference {
+	return Difference{Kind: Reordered, Source: source, Name: "order of " + source, Text: text}
+}
+
+// StoresKey reports whether a row that was written between the states before and after has a value
+// that is the given message key, or is a part of that key, as 17 is of "order-17". Inbox and outbox
+// tables do not count, since they store the key of any message.
+func StoresKey(before, after Snapshot, key string) bool {
+	_, written := subtract(before, after)
+	for _, e := range written {
+		if !IsTable(e.Source) || IsInbox(e.Source) || IsOutbox(e.Source) {
+			continue
+		}
+		for _, literal := range e.Row {
+			value := unquote(literal)
+			isPart := func(separator rune) bool {
+				s := string(separator)
+				return strings.Contains(s+key+s, s+value+s)
+			}
+			if value != "" && strings.ContainsFunc(":-/_.", isPart) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
 // Reordered returns a difference for each topic on which got has two messages about the same entity
 // in another order than want has them. Only the first occurrence of each message counts, so a late
 // duplicate is not out of order.
@@ -172,12 +217,7 @@ func (ph *Placeholders) reordered(want, got Snapshot, isSameEntity func(a, b Row
 		})
 		if early >= 0 && !slices.ContainsFunc(list, func(d Difference) bool { return d.Source == e.Source }) {
 			first := bareWant[sent[e.Source][early]]
-			list = append(list, Difference{
-				Kind:   Reordered,
-				Source: e.Source,
-				Name:   "order of " + e.Source,
-				Text:   ph.describeOrder(first, e),
-			})
+			list = append(list, WrongOrder(e.Source, ph.describeOrder(first, e)))
 		}
 		sent[e.Source] = append(sent[e.Source], at)
 	}

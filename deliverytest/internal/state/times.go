@@ -115,6 +115,16 @@ func parseTimestamp(text string) (m timestamp, ok bool) {
 	return m, err == nil && m.at.Year() > 1900 && m.at.Year() < 2200
 }
 
+// ContainsTime reports whether text contains a date or a time that a clock has shown at some moment
+// between from and to. A time without a zone may be in UTC or in the zone of from.
+func ContainsTime(text string, from, to time.Time) bool {
+	return slices.ContainsFunc(tokenPattern.FindAllString(text, -1), func(token string) bool {
+		m, isTime := timeOf(token)
+		offsets := m.offsets(from, to)
+		return isTime && (offsets.has(0) || !m.hasZone && offsets.has(zoneOf(from)))
+	})
+}
+
 // An interval says how far a timestamp lies after the moment at which the service computed it, such
 // as about 30 days for an expiry date. It is a range because the moment at which the service read
 // the clock is unknown.

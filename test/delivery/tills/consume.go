@@ -29,6 +29,9 @@ func consumeNATS() {
 		consumeUntilDrain(conn)
 		return
 	}
+	if variant == "timer" {
+		go remind(js)
+	}
 	consumer := must(stream.CreateOrUpdateConsumer(running, jetstream.ConsumerConfig{Durable: "tills", MaxDeliver: 10}))
 	for running.Err() == nil {
 		fetched, err := consumer.Fetch(10, jetstream.FetchMaxWait(200*time.Millisecond))
@@ -113,7 +116,10 @@ func consumeQueue(conn *amqp.Connection) {
 		must(ch.QueueDeclare("parked", true, false, false, false, nil))
 		args["x-dead-letter-exchange"], args["x-dead-letter-routing-key"] = "", "parked"
 	}
-	must(ch.QueueDeclare("sales", true, false, false, false, args))
+	if variant == "not-durable" {
+		args = nil
+	}
+	must(ch.QueueDeclare("sales", variant != "not-durable", false, false, false, args))
 	deliveries := must(ch.ConsumeWithContext(running, "sales", "", false, false, false, false, nil))
 	for d := range deliveries {
 		if store(d.Body) == nil {

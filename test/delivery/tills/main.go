@@ -3,7 +3,7 @@
 //
 // Usage:
 //
-//	tills nats|amqp|kafka|relay|server|forwarder|announcer|batcher VARIANT ADDRESS DATABASE
+//	tills ROLE VARIANT ADDRESS DATABASE
 package main
 
 import (
@@ -34,7 +34,11 @@ func main() {
 	case "exits":
 		log.Fatal("the settings are not loaded yet")
 	}
-	map[string]func(){"nats": consumeNATS, "amqp": consumeAMQP, "kafka": consumeKafka, "relay": relay, "server": serve, "forwarder": forward, "announcer": announce, "batcher": batch}[role]()
+	map[string]func(){
+		"nats": consumeNATS, "amqp": consumeAMQP, "kafka": consumeKafka, "relay": relay,
+		"server": serve, "forwarder": forward, "announcer": announce, "batcher": batch,
+		"core": followLatest, "projector": project, "seeker": seek, "notifier": notify,
+	}[role]()
 }
 
 type sale struct{ ID string }
