@@ -207,6 +207,19 @@ func TestConcurrentRequests(t *testing.T) {
 		test.service = service{isServer: true, main: func(a *app) { a.serve(c.handle) }}
 		cases = append(cases, test)
 	}
+	// The second replica must not be stopped before it has published, however slow it is.
+	publishingLater := server(func(a *app, e event) error {
+		delay := time.Millisecond
+		if a.IsStandby {
+			delay = 3 * time.Second
+		}
+		a.spawn(func() {
+			a.sleep(delay)
+			a.announce(e.ID)
+		})
+		return readThenWrite(forUpdate)(a, e)
+	}, 0, nil)
+	cases = append(cases, testCase{name: "a publish after the response", service: publishingLater, method: plan.Requests, messages: 2, only: "request race at UPDATE"})
 	runCases(t, append(cases, testCase{
 		name: "the wide Accept for races covers no requests", service: service{handle: readThenWrite(noLock)}, method: plan.Requests, messages: 2,
 		only: "request race", accept: []string{"sometimes race"}, fails: []string{"request race: accounts.cents too low"},

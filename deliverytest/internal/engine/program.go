@@ -228,12 +228,40 @@ func (prog *program) deliverAndWait(p *Process, w *work) error {
 		}
 		p.sleep(prog.waitAfterFailure(w, w.handlerErr, idle.Reaction))
 	}
-	if err := p.awaitIdle(p.Quiet); err != nil && p.IsStandby {
+	err := p.awaitIdle(p.Quiet)
+	for err == nil && prog.mayOweWork(p, w) && p.actsInTime() {
+		err = p.awaitIdle(p.Quiet)
+	}
+	if err != nil && p.IsStandby {
 		// The second process of a race consumes from a separate broker, which will not redeliver
 		// the message to any later process. So the error is final.
 		return err
 	}
 	return w.handlerErr
+}
+
+// mayOweWork reports whether process p, which seems idle after concurrent work, has not made a publish
+// or call that the fault-free run has for the messages of w. For a program that acknowledges early,
+// writes count too. The work may still be waiting in memory, and no right state is known yet for which
+// the run could wait instead. The caller must not hold run.mu.
+func (prog *program) mayOweWork(p *Process, w *work) bool {
+	prog.mu.Lock()
+	defer prog.mu.Unlock()
+	if p.hasEnded() || w.IsRelay || w.handlerErr != nil || prog.rivals == nil && !prog.hasOverlap {
+		return false
+	}
+	usual := prog.faultFree.Works[w.Message].Handler
+	if w.hasIntervened {
+		usual = slices.Concat(usual, prog.faultFree.Works[w.Message+1].Handler)
+	}
+	counts := op.Counts{}
+	for _, o := range usual {
+		counts[o.Name]++
+		if (o.IsOutgoing() || prog.faultFree.AcksEarly && o.MayChange()) && w.Counts[o.Name] < counts[o.Name] {
+			return true
+		}
+	}
+	return false
 }
 
 // closedPort returns "" if the program listens on all the given ports. Otherwise it returns a text

@@ -100,13 +100,15 @@ func (r *run) overlap(messages []int) ([]state.Snapshot, error) {
 	}
 	handlerErr, err := r.system.perform(w)
 	r.locked(func() { r.watch.HoldsRelay = false })
-	if err == nil && r.faultFree.IsProgram {
-		_, err = r.system.perform(w)
+	if err == nil && r.faultFree.IsProgram { // wait for the relay too
+		_, err = r.system.perform(relaying(j))
 	}
+	hasIntervened := false
+	r.locked(func() { hasIntervened = w.hasIntervened })
 	switch {
 	case err != nil:
 		return nil, err
-	case !w.hasIntervened:
+	case !hasIntervened:
 		return nil, r.giveUp(judge.Unreached, r.faults.Missed())
 	}
 	if err := r.await(next); err != nil {

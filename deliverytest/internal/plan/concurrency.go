@@ -93,14 +93,21 @@ func (p planner) overlaps() (scenarios []*Scenario) {
 
 // hangUps returns the scenarios in which the caller of a request hangs up during a statement or call.
 // The reads before the request's first effect get none. After such a hang-up, the request either
-// stops without any effect, or goes on as it does after a hang-up at that first effect.
+// stops without any effect, or goes on as it does after a hang-up at that first effect. For the same
+// reason, a statement gets none if it follows another in an open transaction, unless it is the COMMIT.
 func (p planner) hangUps() (scenarios []*Scenario) {
 	for i, w := range p.Works {
 		first := slices.IndexFunc(w.Handler, op.Operation.MayChange)
 		if p.Method != Requests || w.Delivery != nil || first < 0 {
 			continue
 		}
+		wroteInTx := false
 		for _, o := range faultTargets(w.Handler[first:]) {
+			continuesTx := wroteInTx && o.IsStatement() && !o.Autocommits && !o.IsTxControl()
+			wroteInTx = continuesTx || o.Kind == op.Write && !o.Autocommits
+			if continuesTx {
+				continue
+			}
 			s := p.withFault(i, fault.HangUp, o.ID(), "the caller hangs up during "+o.ID().String())
 			s.Script = HangUp
 			scenarios = append(scenarios, s)

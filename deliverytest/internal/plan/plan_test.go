@@ -244,6 +244,7 @@ func TestSelectedScenarios(t *testing.T) {
 		{"two events", Requests, partitioned(inProcessRun(2, []string{"publish t"})), "partition", "one process/partitions; new processes/partitions"},
 		{"a service reads its own events", Requests, partitioned(endToEndRun(2, nil, "publish t", ack, "acknowledgement of t")), "slow", "requests 1 and 2/slow partition"},
 		{"reads before the first write", Requests, inProcessRun(1, []string{"SELECT a", "UPDATE a", "SELECT b"}), "hang-up", "request 1/hang-up at UPDATE a; request 1/hang-up at SELECT b"},
+		{"a transaction", Requests, inProcessRun(1, []string{"BEGIN", "UPDATE a", "SELECT b", "UPDATE b", "COMMIT"}), "hang-up", "request 1/hang-up at UPDATE a; request 1/hang-up at COMMIT"},
 		{"a request through a broker", Requests, endToEndRun(1, &op.Delivery{}, "UPDATE a", ack), "hang-up|race", ""},
 		{
 			"two requests", Requests, inProcessRun(2, []string{"SELECT a", "SETNX k", "SELECT b", "DEL k"}), "(race|overlap|lock) at SELECT b",
