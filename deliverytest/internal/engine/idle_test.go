@@ -127,7 +127,7 @@ func TestIdleness(t *testing.T) {
 			configure: func(s *Spec) { s.StopAt = []string{"publish:other"} }, stops: `matches no publish. It could stop "publish:credited"`,
 		},
 		{name: "no acknowledgement", service: consumer(func(a *app, m received) { credit(a, m.event) }), stops: "does not acknowledge its message within 20s"},
-		{name: "no relay", service: server(storeEvent, 0, nil), method: plan.Requests, stops: "stores a row in outbox, but the test sees no poll"},
+		{name: "no relay", service: server(storeEvent, 0, nil), method: plan.Requests, stops: "stores a row in outbox, but the test sees no poll.*as Debezium does, add \"outbox\" to Ignore"},
 		{name: "no publish", service: server(credit, 0, nil), method: plan.Requests, stops: "the program publishes nothing"},
 		{name: "no sign of a start", service: service{broker: new(brokerConfig), main: func(a *app) { <-a.alive.Done() }}, stops: "does not open a Port, subscribe.*has not connected"},
 		{name: "no use of the database", service: consumer(func(_ *app, m received) { m.ack() }), stops: "has not connected to Process.URL"},

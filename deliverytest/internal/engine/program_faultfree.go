@@ -246,11 +246,13 @@ func (r *run) awaitRelay(ff faultFreeRun) error {
 		hasPublished = hasPublished || r.hasPublishedIgnored && !r.MustPublish
 	})
 	consumes := ff.Works[0].Delivery != nil || ff.Works[len(ff.Works)-1].Delivery != nil
+	advice := `If nothing is to be published, list "publish:*" in Ignore`
 	switch {
 	case len(r.current.linksTo(isBroker)) == 0, r.Ignores(state.TopicPrefix+"*", ""):
 		return nil
 	case outbox != "" && !hasPoll:
 		why = "the program stores a row in " + outbox + ", but the test sees no poll. The relay may never start, may poll only rarely between notifications, or may use another statement each time"
+		advice = fmt.Sprintf("If another program sends those rows, as Debezium does, add %q to Ignore", outbox)
 	case !hasPublished && (outbox != "" || r.MustPublish || !consumes):
 		why = "the program publishes nothing. Its relay may never start or find nothing, or the topic or stream may not exist"
 	default:
@@ -259,8 +261,8 @@ func (r *run) awaitRelay(ff faultFreeRun) error {
 	if r.goesOnWithin(r.watch.Timeout) {
 		return errOutdated
 	}
-	return fmt.Errorf("%s%s.\nThe test has waited for %v; raise Timeout for a slower relay. If nothing is to be published, list \"publish:*\" in Ignore",
-		why, r.current.unusedAddressHint(), r.watch.Timeout)
+	return fmt.Errorf("%s%s.\nThe test has waited for %v; raise Timeout for a slower relay. %s",
+		why, r.current.unusedAddressHint(), r.watch.Timeout, advice)
 }
 
 // goesOnWithin waits for at most d, and reports whether one of the fault-free runs has seen late
