@@ -48,7 +48,8 @@ type handle = op.Handle
 func (p *Process) URL() string { return p.database.URL(p.process.Attach(&p.database.Backend)) }
 
 // Cleanup registers f to be called after the process has ended. Use it to release what
-// [Service.Start] has opened, such as a connection pool.
+// [Service.Start] has opened, such as a connection pool. If the handler has not returned a second after
+// a crash, f is called meanwhile, so that closing a client can end the handler's wait.
 func (p *Process) Cleanup(f func()) { p.process.Cleanup(f) }
 
 // Relay registers a function that performs one round of the service's outbox relay, or of another

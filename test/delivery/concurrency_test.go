@@ -169,7 +169,12 @@ func partitionCases() (cases []testCase) {
 		}
 		cases = append(cases, testCase{name: "partitions, " + c.name, only: "/^partitions", fails: c.fails, test: func(t *testing.T) { s.Requests(t, first, c.next) }})
 	}
-	return cases
+	// The idempotent producer of franz-go gives up a record only when its client is closed.
+	forwarding := service{Start: func(p *deliverytest.Process) (deliverytest.Handler[event], error) {
+		publish, err := franzProducer(p, kafkatest.Addr(p, "balances"))
+		return func(_ context.Context, e event) error { return publish(ofAccount(e), ofEvent(e)) }, err
+	}}
+	return append(cases, testCase{name: "a producer outlives its crash", only: "/^crash", test: requests(forwarding)})
 }
 
 // concurrentProgramCases are variants of the program in tills, each flaw after its right twin.

@@ -259,15 +259,21 @@ func (f function) relayWork(message int) (*work, error) {
 }
 
 // checkTime ends the run with a timeout, and returns that problem, if the call c has run for longer
-// than the given multiple of the timeout. The caller must not hold run.mu.
+// than the given multiple of the timeout. If c goes on after its process has crashed, checkTime first
+// calls the cleanup functions of that process. The caller must not hold run.mu.
 func (f function) checkTime(c *call, multiple time.Duration) error {
 	f.mu.Lock()
 	limit := f.watch.Timeout + f.watch.ResponseDelay
 	isRace := f.rivals != nil
-	isRelay := f.turn != nil && f.turn.work != nil && f.turn.work.IsRelay
+	p := f.turn
+	isRelay := p != nil && p.work != nil && p.work.IsRelay
+	outlivesCrash := p != nil && p.hasEnded() && len(p.cleanups) > 0 && time.Since(p.Last) > idle.ShortPeriod
 	f.mu.Unlock()
 	hint := ""
 	switch {
+	case outlivesCrash:
+		// A client may ignore its context until it is closed, as franz-go's idempotent producer does.
+		return f.stop(p)
 	case time.Since(c.began) <= multiple*limit:
 		return nil
 	case isRace:
