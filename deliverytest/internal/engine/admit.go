@@ -122,6 +122,9 @@ func (r *run) recordProgress(p *Process, w *work, o op.Operation, effect fault.E
 	if o.IsOutgoing() || effect.GivesError() || effect.Then == fault.Kill {
 		w.hasTried = true
 	}
+	if o.IsOutgoing() {
+		r.sends++
+	}
 	if o.IsRejection {
 		r.cluesOf(w.Message).isRejected = true
 	}

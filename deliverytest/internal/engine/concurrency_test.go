@@ -106,6 +106,18 @@ func TestOrderOfEvents(t *testing.T) {
 			name: "a program's relay skips locked rows", service: server(storeBalance(false), time.Second, balanceRelay(skipLocked)), method: plan.Requests, messages: 2,
 			only: "slow relay", fails: []string{wrongOrder},
 		},
+		{
+			name: "independent events share a customer", messages: 2, only: "slow relay",
+			service: service{handle: storeEvent, relay: func(a *app) error {
+				return a.db.inTx(func(tx db) error {
+					rows, err := tx.find("outbox", skipLocked, everyRow)
+					for _, r := range rows {
+						err = errors.Join(err, a.Publish("orders", map[string]string{"event_id": r.ID, "customer_id": "ann"}), tx.delete("outbox", withID(r.ID)))
+					}
+					return err
+				})
+			}},
+		},
 		{name: "duplicates are left to two relays", service: service{handle: storeEvent, relay: relayWith(noLock)}, messages: 2, only: "slow relay"},
 		{
 			name: "the outbox ID is older than the lock", service: service{handle: storeBalance(true), relay: balanceRelay(forUpdate)}, messages: 2, only: "/race",
@@ -280,6 +292,19 @@ func TestErrorPath(t *testing.T) {
 		return service{broker: new(brokerConfig), main: func(a *app) { a.consume(settleAfter(time.Second, parking("retry", isFlawed)), "retry") }}
 	}
 	ignoresRetries := func(s *Spec) { s.Ignore = []string{"publish:retry"} }
+	// refunding takes back its credit by the same statement if its publish fails.
+	refunding := func(isFlawed bool) service {
+		return service{handle: func(a *app, e event) error {
+			if err := addCents(a.db, e); err != nil {
+				return err
+			}
+			err := a.announce(e.ID)
+			for err != nil && addCents(a.db, event{Cents: -e.Cents}) != nil && !isFlawed {
+				a.sleep(time.Second)
+			}
+			return err
+		}}
+	}
 	const lost = "error path: accounts.cents too low + missing inbox"
 	runCases(t, []testCase{
 		{name: "no error path", service: service{handle: credit}, only: "error path", says: "no error leads to a write or publish"},
@@ -288,6 +313,8 @@ func TestErrorPath(t *testing.T) {
 			name: "a lost dead letter", service: service{broker: new(brokerConfig), handle: parking("dead", true)}, configure: deadLetters,
 			accept: []string{"sometimes fault: accounts.cents too low + missing inbox"}, fails: []string{lost}, says: "and then publish dead fails too",
 		},
+		{name: "a refund", service: refunding(false), method: plan.Requests, only: "error path"},
+		{name: "a lost refund", service: refunding(true), method: plan.Requests, only: "error path", fails: []string{"error path: accounts without publish:credited"}},
 		{name: "a retry topic", service: retrying(false), configure: ignoresRetries, only: "error path"},
 		{name: "a lost retry", service: retrying(true), configure: ignoresRetries, only: "error path", fails: []string{lost}},
 	})
@@ -345,7 +372,15 @@ func TestPassingTime(t *testing.T) {
 			name: "a plain duplicate has the same result", service: service{handle: func(a *app, e event) error { return addCents(a.db, e) }},
 			only: "1/(delayed )?duplicate$", fails: []string{"duplicate: accounts.cents too high"},
 		},
-		{name: "a key from a stored time", service: charging(func(r row) string { return r.ID + "-" + r.Due.Format(time.DateOnly) }), only: "delayed restart"},
+		{name: "a key from a stored time", service: charging(func(r row) string { return r.ID + "-" + r.Due.Format(time.DateTime) }), only: "delayed"},
+		{
+			name: "a row has the date too", only: "delayed restart", says: "tolerated the present time in the idempotency key",
+			service: service{handle: func(a *app, e event) error {
+				today := time.Now().Format(time.DateOnly)
+				_, err := a.db.insert("payments", row{ID: e.ID, Status: "paid on " + today})
+				return errors.Join(err, a.charge(e.ID+"-"+today, e.String()))
+			}}.withAPI(),
+		},
 		{name: "a key from the date", service: ofTime(time.DateOnly), only: "delayed restart", fails: []string{clock}},
 		{name: "a key from the minute", service: ofTime("200601021504"), only: "delayed restart", fails: []string{clock}},
 	})

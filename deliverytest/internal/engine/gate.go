@@ -176,7 +176,7 @@ func (r *run) decideHTTP(through *Process, o op.Operation) decision {
 	}
 	if o.Kind == op.HTTPWrite && r.containsPresent(o.HTTP.Key) {
 		o.HTTP.HasTimeInKey = true
-		r.timedCalls = append(r.timedCalls, name)
+		r.timedCalls = append(r.timedCalls, o)
 	}
 	p := r.actor(through)
 	request, d := r.system.decide(through, o)

@@ -36,6 +36,10 @@ type execution struct {
 	deleted map[deletion]int
 	// found holds the wrong results that the final state does not show; see [run.found].
 	found []state.Difference
+	// unjudged says what the run could not judge; see [run.unjudged].
+	unjudged []string
+	// sends counts the run's publishes and HTTP writes; see [run.sends].
+	sends int
 	// placed lists the events of a scenario with partitions; see [run.placed].
 	placed []placedEvent
 	// hasRelayed is true if the outbox relay of an in-process test has done anything in the run.
@@ -155,8 +159,11 @@ func (t *Test) executeOnce(scenario *plan.Scenario, share int) *execution {
 		e.Err = fmt.Errorf("even if the two come one after the other, %w", pair.orders[0].err)
 		return e
 	}
+	resends := scenario.Plainer != nil &&
+		slices.ContainsFunc(t.executions[scenario.Plainer](), func(plain *execution) bool { return plain.sends > 0 })
 	r, err := t.withRun(from, share, func(r *run) (err error) {
 		r.pair = pair
+		r.resends = resends
 		r.faults.Add(scenario.Faults...)
 		e.want, err = scripts[scenario.Script](r, scenario.Messages)
 		e.got, err = r.snapshotUnless(err)
@@ -174,6 +181,8 @@ func (t *Test) executeOnce(scenario *plan.Scenario, share int) *execution {
 	e.faults = r.faults.Clone()
 	e.deleted = r.deleted
 	e.found = r.found
+	e.unjudged = r.unjudged
+	e.sends = r.sends
 	e.placed = r.placed
 	e.KeyConflicts = r.keyConflicts
 	e.BeforeShifts = r.beforeShifts
@@ -255,6 +264,7 @@ func (t *Test) compare(scenario *plan.Scenario, e *execution) *judge.Outcome {
 	}
 	e.Reordered = t.wrongOrder(scenario, e)
 	e.Differences = slices.Concat(e.found, e.Differences)
+	e.Tolerated = slices.Concat(e.Tolerated, e.unjudged)
 	if scenario.Script == plan.Redeliver || scenario.Script == plan.Request {
 		e.SkippedDeletes = t.skippedDeletes(scenario.Messages[0], e)
 	}

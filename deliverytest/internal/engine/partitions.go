@@ -149,12 +149,19 @@ func (t *Test) whyInOrder(a, b placedEvent, events []placedEvent) string {
 	switch {
 	case a.Key != "" && a.Key == b.Key:
 		return fmt.Sprintf("both have the key %q, which the producer's balancer ignores", state.Short(state.TextOf([]byte(a.Key))))
-	case b.cause != a.cause+1, t.hasKeyOfRow(a, events) && t.hasKeyOfRow(b, events), !t.dependsOnOrder(a.cause, b.cause):
+	case b.cause != a.cause+1, t.hasKeyOfRow(a, events) && t.hasKeyOfRow(b, events):
 		return ""
-	case a.Key == "" && b.Key == "":
-		return "they have no key, although the service itself ends differently in the other order"
 	}
-	return "they have different keys, although the service itself ends differently in the other order"
+	dependence := t.orderDependence(a.cause, b.cause)
+	if dependence == "" {
+		return ""
+	}
+	keys := "different keys"
+	if a.Key == "" && b.Key == "" {
+		keys = "no key"
+	}
+	return fmt.Sprintf("they have %s, although their order matters to the service itself.\nIf %s comes first, %s",
+		keys, t.Method.NameOf(b.cause), dependence)
 }
 
 // hasKeyOfRow reports whether the key of e, which is one of events, is stored in a row that the same
@@ -169,11 +176,4 @@ func (t *Test) hasKeyOfRow(e placedEvent, events []placedEvent) bool {
 	})
 	return position < len(publishes) &&
 		state.StoresKey(t.snapshots[e.cause], t.snapshots[e.cause+1], publishes[position].Message.Key)
-}
-
-// dependsOnOrder reports whether the service refuses a message, or ends in another state, if message
-// j comes before its predecessor i.
-func (t *Test) dependsOnOrder(i, j int) bool {
-	s := t.serial(j, i)
-	return s.err == nil && (s.isRefused[0] || s.isRefused[1] || len(t.first.diff(t.snapshots[j+1], s.after[1])) > 0)
 }

@@ -133,6 +133,8 @@ func (p *Process) deleteLock(lock string, links []*link) {
 // have been waiting for that. The caller holds run.mu.
 func (r *run) giveTurn(p *Process) {
 	r.turn = p
+	// The time for which p has waited is no silence that could make it count as idle.
+	p.Acts(time.Now())
 	r.changed.Broadcast()
 }
 

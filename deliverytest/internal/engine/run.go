@@ -73,6 +73,12 @@ type run struct {
 	// found holds the wrong results that the run's script has found by itself, since the final state
 	// does not show them. Only the goroutine that delivers the run's messages uses it.
 	found []state.Difference
+	// unjudged says what the run's script has seen, but could not judge. Only the goroutine that delivers
+	// the run's messages uses it.
+	unjudged []string
+	// resends is true if the service publishes or calls again for a plain duplicate. It is set only for
+	// the scenario of a delayed duplicate.
+	resends bool
 	// pair holds the serial runs for the scenario's two concurrent requests, or is nil.
 	pair *requestPair
 	// partitions is the number of partitions of the topics that the service publishes to, or 0 for a
@@ -98,12 +104,15 @@ type run struct {
 	turn *Process
 	// rivals holds the two processes of a race, and is nil outside a race.
 	rivals []*Process
+	// sends counts the publishes and HTTP writes since the start of the run, or since the delivery of
+	// the scenario's duplicate.
+	sends int
 	// hasOverlap is true once a process has got a second message while it was at work.
 	hasOverlap bool
 	// placed lists the events that the service has published, if r.partitions is set.
 	placed []placedEvent
-	// timedCalls holds the name of each HTTP request whose idempotency key has contained the time.
-	timedCalls []string
+	// timedCalls holds the HTTP requests whose idempotency key has contained the time.
+	timedCalls []op.Operation
 	// isOpening is true while a server is being started. No call times out meanwhile.
 	isOpening bool
 	// opened is the time at which the latest server finished starting. The timeout of a call that

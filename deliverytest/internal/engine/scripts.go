@@ -160,7 +160,10 @@ func (r *run) duplicate(messages []int) ([]state.Snapshot, error) {
 	if err := r.replay(0, last+1, i); err != nil {
 		return nil, err
 	}
-	r.locked(func() { r.trace.IsDuplicateNext = true })
+	r.locked(func() {
+		r.trace.IsDuplicateNext = true
+		r.sends = 0
+	})
 	return r.faultFree.after(last), r.deliver(r.faultFree.after(last), i)
 }
 

@@ -19,6 +19,9 @@ const duplicateDelay = 50*time.Minute + 13*time.Second
 // delayedDuplicate runs the scenario that delivers messages[0] a second time, after time has passed in
 // the stores. The service's own timers may change the state meanwhile, so the duplicate must only
 // leave the state as it finds it.
+//
+// If the service sends something again for a duplicate, only keys expire, and the stored timestamps stay.
+// The service may send such a timestamp, whose change would make the repeat look like a new request.
 func (r *run) delayedDuplicate(messages []int) ([]state.Snapshot, error) {
 	i := messages[0]
 	if err := r.replay(0, i+1, i); err != nil {
@@ -28,6 +31,9 @@ func (r *run) delayedDuplicate(messages []int) ([]state.Snapshot, error) {
 	err := r.eachStore(func(s op.Store) error {
 		if e, ok := s.(op.Expirer); ok {
 			return e.Expire(duplicateDelay)
+		}
+		if r.resends {
+			return nil
 		}
 		return s.ShiftTimes(duplicateDelay, fixed)
 	})
@@ -57,7 +63,7 @@ func (r *run) delayedRestart(messages []int) ([]state.Snapshot, error) {
 	if err := r.replay(0, i); err != nil {
 		return nil, err
 	}
-	isTimeStored := true
+	stored := slices.Clone(r.Messages)
 	r.beforeRestart = func() error {
 		r.beforeRestart = nil
 		fixed := r.recordShift(aDay, "a day passes")
@@ -65,9 +71,8 @@ func (r *run) delayedRestart(messages []int) ([]state.Snapshot, error) {
 			return err
 		}
 		rows, err := r.rows()
-		isTimeStored = r.containsPresent(r.Messages...)
 		for _, table := range rows {
-			isTimeStored = isTimeStored || r.containsPresent(table...)
+			stored = append(stored, table...)
 		}
 		r.locked(func() { r.timedCalls = nil })
 		return err
@@ -80,16 +85,25 @@ func (r *run) delayedRestart(messages []int) ([]state.Snapshot, error) {
 		err = r.system.settle(i, nil)
 	}
 	want, err := r.anyState(err)
-	if err == nil && !isTimeStored && len(r.timedCalls) > 0 {
+	if hasRestarted := r.beforeRestart == nil; err != nil || !hasRestarted || len(r.timedCalls) == 0 {
+		return want, err
+	}
+	call := r.timedCalls[0]
+	name := call.Name.String()
+	switch {
+	case state.IsKnown(call.HTTP.Key, stored, nil): // the service has stored the key, or has got it in a message
+	case r.containsPresent(stored...):
+		r.unjudged = append(r.unjudged, "the present time in the idempotency key of "+name+", since it may come from a row or a message")
+	default:
 		r.found = append(r.found, state.Difference{
-			Name: "clock in the key of " + r.timedCalls[0],
-			Text: r.timedCalls[0] + " would take effect twice, since its idempotency key contains the time of the attempt",
+			Name: "clock in the key of " + name,
+			Text: name + " would take effect twice, since its idempotency key contains the time of the attempt",
 		})
 		r.locked(func() {
 			r.trace.Begins(judge.Nobody, "the key has come from the service's clock, which the test cannot move. After a real day, it would be a new key", "")
 		})
 	}
-	return want, err
+	return want, nil
 }
 
 // containsPresent reports whether one of the texts contains a date or a time since the start of the

@@ -115,6 +115,9 @@ func (t *Test) wrongOrder(scenario *plan.Scenario, e *execution) []state.Differe
 	switch m := scenario.Messages; {
 	case scenario.Script == plan.Spread, scenario.Script == plan.SpreadOverReplicas:
 		return t.scattered(e.placed)
+	case scenario.Script == plan.SlowRelay && t.reordered(t.FinalState(), e) != nil && t.orderDependence(m[0], m[1]) == "":
+		// Events without a key may share a value, such as a customer, and still be independent.
+		return t.placeholders.ReorderedWithinKey(t.compared(t.FinalState()), t.compared(e.got))
 	case scenario.KeepsOrder():
 		return t.reordered(t.FinalState(), e)
 	case !scenario.IsConcurrent(), len(e.Differences) > 0:
@@ -153,6 +156,26 @@ func (t *Test) swapped(scenario *plan.Scenario) []state.Snapshot {
 // reordered returns a difference for each topic on which e has two messages about one entity in
 // another order than want has them.
 func (t *Test) reordered(want state.Snapshot, e *execution) []state.Difference {
-	ignored := state.Patterns(slices.Concat(t.Ignore, t.DeadLetters))
-	return t.placeholders.Reordered(want.Without(ignored), e.got.Without(ignored))
+	return t.placeholders.Reordered(t.compared(want), t.compared(e.got))
+}
+
+// compared returns snap without what the test ignores, and without dead letters.
+func (t *Test) compared(snap state.Snapshot) state.Snapshot {
+	return snap.Without(state.Patterns(slices.Concat(t.Ignore, t.DeadLetters)))
+}
+
+// orderDependence says what the service does differently if message j comes before its predecessor i.
+// It returns "" if the order of the two makes no difference.
+func (t *Test) orderDependence(i, j int) string {
+	s := t.serial(j, i)
+	if s.err != nil {
+		return ""
+	}
+	if s.isRefused[0] || s.isRefused[1] {
+		return "the service refuses one of them"
+	}
+	if differences := t.first.diff(t.snapshots[j+1], s.after[1]); len(differences) > 0 {
+		return differences[0].Text
+	}
+	return ""
 }

@@ -37,18 +37,29 @@ func (p planner) errorPaths(faults []*Scenario) (scenarios []*Scenario) {
 // returns the statements and calls that the service has made after the fault of a cause. Each write
 // or publish among them that the fault-free run lacks gets one variant, in which it fails after the
 // first cause that leads to it.
+//
+// A handler may also undo a write by making the same statement again with other values. That counts too,
+// unless it may be the broker's redelivery, or is a retry of the failed statement.
 func (run *FaultFreeRun) Variants(s *Scenario, afterFault func(cause *Scenario) []op.Operation) (variants []*Scenario) {
 	formOf := func(o op.Operation) string { return cmp.Or(o.Shape, o.Name.String()) }
 	isKnown := map[string]bool{}
 	for _, o := range slices.Concat(run.Operations()) {
 		isKnown[formOf(o)] = true
 	}
+	w := run.Works[s.Messages[0]]
+	hasFault := map[op.ID]bool{}
+	for _, o := range w.Handler {
+		hasFault[o.ID()] = true
+	}
 	for _, cause := range s.Causes {
 		for _, o := range afterFault(cause) {
-			if isKnown[formOf(o)] || !o.MayChange() {
+			isRepeat := slices.ContainsFunc(w.Handler, func(usual op.Operation) bool { return usual.Name == o.Name })
+			mayUndo := isRepeat && w.Delivery == nil && o.Name != cause.Faults[0].Operation.Name && !hasFault[o.ID()]
+			if !o.MayChange() || isKnown[formOf(o)] && !mayUndo {
 				continue
 			}
 			isKnown[formOf(o)] = true
+			hasFault[o.ID()] = true
 			second := fault.Fault{Kind: fault.ErrorPath, Message: s.Messages[0], Operation: o.ID(), IsOptional: true}
 			variants = append(variants, &Scenario{
 				Kind: s.Kind, Subject: s.Subject, When: fmt.Sprintf("%s, and then %s fails too", cause.When, o.ID()),

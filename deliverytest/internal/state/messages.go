@@ -173,12 +173,23 @@ func StoresKey(before, after Snapshot, key string) bool {
 // in another order than want has them. Only the first occurrence of each message counts, so a late
 // duplicate is not out of order.
 func (ph *Placeholders) Reordered(want, got Snapshot) []Difference {
+	return ph.reorderedIf(want, got, ph.isSameEntity)
+}
+
+// ReorderedWithinKey is like [Placeholders.Reordered], but looks only at messages that have a key.
+func (ph *Placeholders) ReorderedWithinKey(want, got Snapshot) []Difference {
+	return ph.reorderedIf(want, got, func(a, b Row) bool { return !isBlank(keyOf(a)) && keyOf(a) == keyOf(b) })
+}
+
+// reorderedIf is like [Placeholders.reordered], but first tries the quick comparison that leaves large
+// values folded.
+func (ph *Placeholders) reorderedIf(want, got Snapshot, isSameEntity func(a, b Row) bool) []Difference {
 	isAny := func(_, _ Row) bool { return true }
 	agree := func(want, got Snapshot) bool { return len(ph.diff(want, got))+len(ph.reordered(want, got, isAny)) == 0 }
 	if !got.HasMessages() || ph.agreeFolded(want, got, agree) {
 		return nil
 	}
-	return ph.reordered(want.unfolded(), got.unfolded(), ph.isSameEntity)
+	return ph.reordered(want.unfolded(), got.unfolded(), isSameEntity)
 }
 
 // reordered returns a difference for each topic on which got has messages in another order than
@@ -224,11 +235,13 @@ func (ph *Placeholders) reordered(want, got Snapshot, isSameEntity func(a, b Row
 	return list
 }
 
+// keyOf returns the key of a message, which may be blank. A fake publisher has it in the body.
+func keyOf(r Row) string { return cmp.Or(r[keyField], r["key"], r["Key"]) }
+
 // isSameEntity reports whether the messages a and b are about the same entity, and so must stay in
 // order. If either has a key, the keys must be equal. Otherwise the two must have the same value in
 // a field that holds an ID, or that holds a text from the messages that the test has sent.
 func (ph *Placeholders) isSameEntity(a, b Row) bool {
-	keyOf := func(r Row) string { return cmp.Or(r[keyField], r["key"], r["Key"]) }
 	if !isBlank(keyOf(a)) || !isBlank(keyOf(b)) {
 		return keyOf(a) == keyOf(b)
 	}
