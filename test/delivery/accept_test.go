@@ -50,7 +50,7 @@ func acceptCases() []testCase {
 		{name: "copyWithIgnoredID", test: messages(untraced.Accept("copies of sms", why))},
 		{name: "oneLineForOneBug", fails: `Failure 1 of 1.*accept_test.go:\d+ +publish notices.*\d\d of \d\d scenarios fail.*` + suggests(notices), test: messages(noticing(credit))},
 		{name: "thatLineAccepted", test: messages(noticing(credit).Accept(notices, why))},
-		{name: "timeOfLastUse", fails: `add to Ignore: "accounts.last_seen"\s+That line removes 2 failures.*Failure 2 of 2`, test: requests(touching)},
+		{name: "timeOfLastUse", fails: `add to Ignore: "accounts.last_seen"\s+That line removes 3 failures.*Failure 3 of 3`, test: requests(touching)},
 		{name: "unneededAcceptance", fails: `no scenario of Messages needs Accept\("copies of sms"\) at accept_test.go:\d+`, test: messages(newService("", setStatus).Accept("copies of sms", why))},
 		{name: "acceptanceWithoutReason", fails: "needs a reason", test: messages(plain.Accept("copies of sms", "REASON"))},
 	}

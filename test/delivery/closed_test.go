@@ -19,7 +19,7 @@ import (
 // This file tests closed programs, with the one in testdata/pay.
 
 const (
-	chargedTwice = `the call POST pay.test/charges takes effect twice with \{"order": "o1", "\(query\).k": "xxxxx"\}`
+	chargedTwice = `the call POST pay.test/charges takes effect twice with \{"order": "o1", "\(query\).k": "xxxxx", "\(header\).Authorization": "xxxxx"\}`
 	crashAtRow   = firstMessage + "^crash_at_INSERT"
 	lostAnswer   = firstMessage + "^lost_answer"
 )

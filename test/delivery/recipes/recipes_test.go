@@ -163,6 +163,7 @@ func TestCache(t *testing.T) {
 		},
 	}.
 		Accept("fault: missing redis:price:*", "a reader falls back to the database").
+		Accept("hang-up: products without redis:price:*", "a reader falls back to the database").
 		Requests(t, Product{ID: "p17", Cents: 700})
 }
 
