@@ -57,7 +57,7 @@ func commandCases() []testCase {
 	occupied := lockers{client: "franz-go", role: "server", port: fixedPort + 1}
 	return []testCase{
 		with("a fixed port", lockers{client: "franz-go", role: "server", flaw: "mark-first", port: fixedPort}, firstRequest+"^(two_relays|failure_at_publish)",
-			`These races are left out: "two relays".*`+receiptLost, nil),
+			`These races are left out: "request race", "slow relay", "two relays".*`+receiptLost, nil),
 		{name: "a fixed port that something else has", fails: "something else listens on the port", test: func(t *testing.T) {
 			if listener, err := net.Listen("tcp", fmt.Sprint("127.0.0.1:", occupied.port)); err == nil {
 				defer listener.Close()
