@@ -152,15 +152,15 @@ func (r *run) sendBeside(p *Process, message int) *call {
 
 // awaitStandstill waits until process p has got as far as it can with the message of the call c,
 // while one of its statements or calls is held back. That is so when p has responded, waits for a
-// lock in the database, or has been silent for a second, as it is if it handles one message at a
-// time. The caller must not hold run.mu.
+// lock in the database, or has been silent for an eighth of the timeout, as it is if it handles one
+// message at a time. The caller must not hold run.mu.
 func (p *Process) awaitStandstill(c *call) {
 	r := p.run
 	for began := time.Now(); p.sleep(pollInterval); {
 		r.mu.Lock()
 		isRequest := p.work.Delivery == nil
 		hasResponded := isRequest && !r.watch.IsUnacknowledged && c.hasEnded()
-		isSilent := time.Since(p.Last) > idle.ShortPeriod && len(p.sessions) == 0 && (isRequest || c.hasEnded())
+		isSilent := time.Since(p.Last) > r.watch.Timeout/8 && len(p.sessions) == 0 && (isRequest || c.hasEnded())
 		// A process that polls for a lock is never silent.
 		isOverdue := time.Since(began) > r.watch.Timeout/4
 		r.mu.Unlock()
