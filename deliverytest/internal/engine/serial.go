@@ -41,7 +41,8 @@ func (t *Test) serial(a, b int) serialRun {
 				if err == nil {
 					err = r.system.settle(i, nil)
 				}
-				if s.after[k], err = r.snapshotUnless(err); err != nil {
+				s.after[k], err = r.snapshotUnless(err)
+				if err != nil {
 					return err
 				}
 				s.isRefused[k] = handlerErr != nil
