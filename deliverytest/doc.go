@@ -129,8 +129,8 @@
 //
 // Some services publish directly, and use a relay only if that publish fails. For such a service,
 // the test makes the publish fail, and then injects a crash or a failure into the relay's retry.
-// These are the only scenarios with two faults. If the service never makes the retry and nothing
-// else is wrong, the test skips the scenario and prints its name.
+// Only these scenarios and those of the "error path" have two faults. If the service never makes the
+// retry and nothing else is wrong, the test skips the scenario and prints its name.
 //
 // A race pauses one replica once, before an operation or a commit. The test cannot pause a replica
 // inside a stored procedure that commits, or inside a single SQL text that contains BEGIN.
