@@ -125,6 +125,8 @@ type work struct {
 	hasIntervened bool
 	// isAbandoned is true if the caller of the request is going to hang up.
 	isAbandoned bool
+	// isUnanswered is true if the caller has hung up without waiting for the response.
+	isUnanswered bool
 	// caller can hang up on the request, if isAbandoned is true.
 	caller *op.Caller
 

@@ -240,24 +240,27 @@ func (prog *program) deliverAndWait(p *Process, w *work) error {
 	return w.handlerErr
 }
 
-// mayOweWork reports whether process p, which seems idle after concurrent work, has not made a publish
-// or call that the fault-free run has for the messages of w. For a program that acknowledges early,
-// writes count too. The work may still be waiting in memory, and no right state is known yet for which
-// the run could wait instead. The caller must not hold run.mu.
+// mayOweWork reports whether process p, which seems idle after concurrent work or a hang-up, has not
+// made a publish or call that the fault-free run has for the messages of w. If the program acknowledges
+// early, or nobody has seen its response, writes and commits count too. The work may still be waiting
+// in memory, and no single right state is known for which the run could wait instead. The caller must
+// not hold run.mu.
 func (prog *program) mayOweWork(p *Process, w *work) bool {
 	prog.mu.Lock()
 	defer prog.mu.Unlock()
-	if p.hasEnded() || w.IsRelay || w.handlerErr != nil || prog.rivals == nil && !prog.hasOverlap {
+	isConcurrent := w.handlerErr == nil && (prog.rivals != nil || prog.hasOverlap)
+	if p.hasEnded() || w.IsRelay || !isConcurrent && !w.isUnanswered {
 		return false
 	}
 	usual := prog.faultFree.Works[w.Message].Handler
-	if w.hasIntervened {
+	if prog.hasOverlap {
 		usual = slices.Concat(usual, prog.faultFree.Works[w.Message+1].Handler)
 	}
 	counts := op.Counts{}
 	for _, o := range usual {
 		counts[o.Name]++
-		if (o.IsOutgoing() || prog.faultFree.AcksEarly && o.MayChange()) && w.Counts[o.Name] < counts[o.Name] {
+		mayStoreLate := (prog.faultFree.AcksEarly || w.isUnanswered) && (o.MayChange() || o.Kind == op.Commit)
+		if (o.IsOutgoing() || mayStoreLate) && w.Counts[o.Name] < counts[o.Name] {
 			return true
 		}
 	}

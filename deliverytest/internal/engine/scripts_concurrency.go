@@ -204,6 +204,7 @@ func (r *run) callHandler(p *Process, w *work) error {
 	}
 	if w.isAbandoned && ctx.Err() != nil {
 		// The handler has not waited for its statements or calls, and nothing else shows their end.
+		r.locked(func() { w.isUnanswered = true })
 		p.sleep(idle.Reaction)
 		p.sleepWhile(func() bool { return len(p.sessions) > 0 || len(p.publishing) > 0 })
 	}
