@@ -70,7 +70,7 @@ func (s *server) waitsForLock(id sessionID, age time.Duration) (bool, error) {
 		time.Sleep(wakeUpTime)
 		return s.isInWaitingState(id)
 	case err == nil && inInnoDB == unlisted && s.flavor == mySQL && age >= slowResponseTime:
-		return s.census.showsWait(s.admin, id)
+		return s.census.showsWait(s.locks, id)
 	default:
 		return false, err
 	}
@@ -78,7 +78,7 @@ func (s *server) waitsForLock(id sessionID, age time.Duration) (bool, error) {
 
 // innoDBStatus returns the output of SHOW ENGINE INNODB STATUS, which needs the privilege PROCESS.
 func (s *server) innoDBStatus() (status string, err error) {
-	err = s.admin.QueryRow("SHOW ENGINE INNODB STATUS").Scan(new(string), new(string), &status)
+	err = s.locks.QueryRow("SHOW ENGINE INNODB STATUS").Scan(new(string), new(string), &status)
 	return status, err
 }
 
@@ -118,6 +118,6 @@ func activityIn(status string, id sessionID) activity {
 // isInWaitingState reports whether the server's process list shows that the session with the given
 // ID waits for a table lock, a metadata lock, or a lock requested with GET_LOCK.
 func (s *server) isInWaitingState(id sessionID) (bool, error) {
-	found, err := texts(s.admin, fmt.Sprint("SELECT state FROM information_schema.processlist WHERE id = ", id))
+	found, err := texts(s.locks, fmt.Sprint("SELECT state FROM information_schema.processlist WHERE id = ", id))
 	return len(found) > 0 && slices.Contains(waitingStates, found[0][0]), err
 }

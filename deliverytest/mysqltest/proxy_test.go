@@ -213,7 +213,14 @@ func awaitBlocked(t *testing.T, s op.Session) {
 
 func TestIsBlocked(t *testing.T) {
 	onEachServer(t, func(t *testing.T, backend *op.Database) {
-		p := attach(t, newDatabase(t, backend, twoRows))
+		d := newDatabase(t, backend, twoRows)
+		p := attach(t, d)
+		// Other runs may occupy all connections with which the test creates and drops databases.
+		for admin := d.server.admin; admin.Stats().InUse < admin.Stats().MaxOpenConnections; {
+			conn, err := admin.Conn(context.Background())
+			check(t, err)
+			defer conn.Close()
+		}
 		for _, c := range []struct{ takes, waits, releases string }{
 			{"BEGIN; UPDATE t SET n = n + 1", "UPDATE t SET n = SLEEP(0.1) WHERE id = 1", "COMMIT"},
 			{"BEGIN; SELECT * FROM t WHERE id = 5 FOR UPDATE", "INSERT INTO t VALUES (6, 0)", "COMMIT"},

@@ -65,6 +65,9 @@ type server struct {
 	opened time.Time
 	// admin is the library's own connection pool. Its connections have no default database.
 	admin *sql.DB
+	// locks is a second pool like admin, which only asks for the server's locks. A race cannot go on
+	// without that answer, and admin may be busy for a long time with the databases of other runs.
+	locks *sql.DB
 	// presence is a connection that stays open while the test runs, and holds the named lock which
 	// shows other tests that this test's databases are in use.
 	presence *sql.Conn
@@ -113,9 +116,16 @@ func open() (_ *server, err error) {
 	}
 	s.admin.SetMaxOpenConns(10)
 	s.admin.SetMaxIdleConns(10)
+	s.locks, err = connect(config)
+	if err != nil {
+		s.admin.Close()
+		return nil, err
+	}
+	s.locks.SetMaxOpenConns(2)
 	s.presence, err = s.admin.Conn(context.Background())
 	if err != nil {
 		s.admin.Close()
+		s.locks.Close()
 		return nil, fmt.Errorf("cannot connect to MySQL at %s: %w", s.config.Addr, err)
 	}
 	if err := s.prepare(); err != nil {
@@ -194,5 +204,5 @@ func (s *server) drop(name string) error {
 
 // close waits until the test's databases are dropped, and closes the connections to the server.
 func (s *server) close() error {
-	return errors.Join(s.databases.Wait(), s.presence.Close(), s.admin.Close())
+	return errors.Join(s.databases.Wait(), s.presence.Close(), s.admin.Close(), s.locks.Close())
 }

@@ -96,10 +96,12 @@ func (d *database) IsBypassed() (bool, error) {
 	return slices.ContainsFunc(pids, func(pid int32) bool { return !d.pids[pid] }), err
 }
 
-// IsBlocked reports whether the session waits for a lock that another session holds.
+// IsBlocked reports whether the session waits for a lock that another session holds. It asks through
+// the pool of the run's own database. The pool server.admin may be busy for a long time with creating
+// and dropping the databases of other runs, and a race cannot go on without the answer.
 func (s *session) IsBlocked() (isBlocked bool, err error) {
 	query := fmt.Sprintf("SELECT cardinality(pg_blocking_pids(%d)) > 0", s.pid.Load())
-	if err = s.proxy.server.admin.QueryRow(query).Scan(&isBlocked); err != nil {
+	if err = s.proxy.db.QueryRow(query).Scan(&isBlocked); err != nil {
 		err = fmt.Errorf("asking PostgreSQL for its locks: %w", err)
 	}
 	return isBlocked, err
