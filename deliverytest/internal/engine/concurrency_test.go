@@ -4,6 +4,7 @@ package engine
 
 import (
 	"errors"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -135,6 +136,20 @@ func TestOrderOfEvents(t *testing.T) {
 
 var errRefused = errors.New("refused")
 
+// addOptimistically credits the account, and returns errRefused if its version changes meanwhile.
+func addOptimistically(d db, e event) error {
+	rows, err := d.find("accounts", noLock, everyRow)
+	if err != nil {
+		return err
+	}
+	isUnchanged := func(r row) bool { return r.Version == rows[0].Version }
+	changed, err := d.update("accounts", isUnchanged, func(r *row) { r.Cents, r.Version = rows[0].Cents+e.Cents, r.Version+1 })
+	if err == nil && len(changed) == 0 {
+		return errRefused
+	}
+	return err
+}
+
 func TestConcurrentRequests(t *testing.T) {
 	// withLimit credits the account unless its balance would exceed 150.
 	withLimit := func(mode lockMode) handler {
@@ -162,18 +177,7 @@ func TestConcurrentRequests(t *testing.T) {
 			return nil
 		}
 	}
-	optimistic := func(a *app, e event) error {
-		rows, err := a.db.find("accounts", noLock, everyRow)
-		if err != nil {
-			return err
-		}
-		isUnchanged := func(r row) bool { return r.Version == rows[0].Version }
-		changed, err := a.db.update("accounts", isUnchanged, func(r *row) { r.Cents, r.Version = rows[0].Cents+e.Cents, r.Version+1 })
-		if err == nil && len(changed) == 0 {
-			return errRefused
-		}
-		return err
-	}
+	optimistic := func(a *app, e event) error { return addOptimistically(a.db, e) }
 	// withMutex guards a read and a write by a lock that replicas do not share.
 	withMutex := func(a *app, e event) error {
 		mu := a.State("mutex of "+a.name, func() (any, func() (any, error)) { return newChanMutex(), nil }).(chanMutex)
@@ -256,8 +260,20 @@ func TestOverlappingMessages(t *testing.T) {
 			}
 		})
 	}
+	// parkingConflicts has an optimistic lock, and makes a dead letter of the message that loses.
+	parkingConflicts := func(a *app, e event) error {
+		err := deduplicate(a, e, func(tx db) error { return addOptimistically(tx, e) })
+		if errors.Is(err, errRefused) {
+			return a.broker.publish("dead", e)
+		}
+		return err
+	}
 	const swapped = "sometimes order of messages"
 	runCases(t, []testCase{
+		{
+			name: "both messages come again after a dead letter", service: inPool(parkingConflicts), messages: 2, only: "overlap",
+			configure: func(s *Spec) { s.DeadLetters = []string{"publish:dead"} },
+		},
 		{name: "one message at a time", service: consumer(settleAfter(time.Second, overwrite)), messages: 2, only: "overlap"},
 		{name: "workers with a guard", service: inPool(setStatus), messages: 2, only: "overlap"},
 		{name: "workers that add up", service: inPool(credit), messages: 2, only: "overlap"},
@@ -270,6 +286,35 @@ func TestOverlappingMessages(t *testing.T) {
 		{name: "an early acknowledgement in order", service: ackingFirst(false, overwrite), messages: 2, only: "overlap|/race"},
 		{name: "an early acknowledgement and a goroutine", service: ackingFirst(true, overwrite), messages: 2, only: "overlap", fails: []string{swapped}},
 		{name: "an early acknowledgement and a lost update", service: ackingFirst(false, readThenWrite(noLock)), messages: 2, only: "/race", fails: []string{"race: accounts.cents too low"}},
+	})
+}
+
+// TestHangUpWithoutResponse has a program that is silent for a while after its caller has gone.
+func TestHangUpWithoutResponse(t *testing.T) {
+	hasCallerGone := func(a *app) *atomic.Bool {
+		return a.State("caller", func() (any, func() (any, error)) { return new(atomic.Bool), nil }).(*atomic.Bool)
+	}
+	pausing := func(isFlawed bool) service {
+		s := server(func(a *app, e event) error {
+			err := a.db.inTx(func(tx db) error {
+				err := addCents(tx, e)
+				a.sleep(2 * time.Second)
+				return err
+			})
+			if err != nil || isFlawed && hasCallerGone(a).Load() {
+				return err
+			}
+			_, err = a.db.insert("payments", row{ID: e.ID})
+			return err
+		}, 0, nil)
+		s.broker = nil
+		s.onHangUp = func(a *app) { hasCallerGone(a).Store(true) }
+		return s
+	}
+	const first = "hang-up at UPDATE"
+	runCases(t, []testCase{
+		{name: "it goes on", service: pausing(false), method: plan.Requests, only: first},
+		{name: "it stops after its commit", service: pausing(true), method: plan.Requests, only: first, fails: []string{"hang-up: accounts without payments"}},
 	})
 }
 

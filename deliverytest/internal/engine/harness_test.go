@@ -78,6 +78,9 @@ type service struct {
 	main func(*app)
 	// isServer is true if main takes requests on app.port. Otherwise the broker delivers the messages.
 	isServer bool
+	// onHangUp, if set, is called when the caller of a server hangs up. That caller then does not wait for
+	// the response.
+	onHangUp func(*app)
 	// fixedPort, if set, is the port of a server. Otherwise each process gets a free port.
 	fixedPort int
 	// broker, if set, gives the service a broker.
@@ -294,11 +297,23 @@ func (s service) startProcess(m *fakeMachine, p *Process, broker *op.Backend) (H
 		if a.port == 0 {
 			a.port = p.FreePort()
 		}
-		send = func(_ context.Context, i int) error {
-			if serve := m.server(a.port); serve != nil {
+		send = func(ctx context.Context, i int) error {
+			serve := m.server(a.port)
+			switch {
+			case serve == nil:
+				return errCut
+			case s.onHangUp == nil:
 				return serve(events[i])
 			}
-			return errCut
+			response := make(chan error, 1)
+			go func() { response <- serve(events[i]) }()
+			select {
+			case err := <-response:
+				return err
+			case <-ctx.Done():
+				s.onHangUp(a)
+				return ctx.Err()
+			}
 		}
 	}
 	path := m.install(func(c *fakeChild) {

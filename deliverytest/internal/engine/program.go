@@ -248,12 +248,13 @@ func (prog *program) deliverAndWait(p *Process, w *work) error {
 func (prog *program) mayOweWork(p *Process, w *work) bool {
 	prog.mu.Lock()
 	defer prog.mu.Unlock()
-	isConcurrent := w.handlerErr == nil && (prog.rivals != nil || prog.hasOverlap)
+	coversNext := prog.hasOverlap && w.hasIntervened // a redelivery after an overlap has only its own message
+	isConcurrent := w.handlerErr == nil && (prog.rivals != nil || coversNext)
 	if p.hasEnded() || w.IsRelay || !isConcurrent && !w.isUnanswered {
 		return false
 	}
 	usual := prog.faultFree.Works[w.Message].Handler
-	if prog.hasOverlap {
+	if coversNext {
 		usual = slices.Concat(usual, prog.faultFree.Works[w.Message+1].Handler)
 	}
 	counts := op.Counts{}
