@@ -109,12 +109,17 @@ func (r *run) learnStop() error {
 // backlog runs the scenario that starts a program while the given messages wait in its broker. The
 // final state must be the fault-free state after the first two messages.
 func (r *run) backlog(messages []int) ([]state.Snapshot, error) {
-	want := r.faultFree.after(1)
 	w, err := r.buildBacklog(messages, false)
-	if err == nil {
-		_, err = r.system.perform(w)
-	}
 	if err != nil {
+		return nil, err
+	}
+	return r.consumeBacklog(w)
+}
+
+// consumeBacklog starts the program, and lets it finish w, a backlog of the first two messages.
+func (r *run) consumeBacklog(w *work) ([]state.Snapshot, error) {
+	want := r.faultFree.after(1)
+	if _, err := r.system.perform(w); err != nil {
 		return nil, err
 	}
 	if isDeadLetter, err := r.conclude(0, want); err != nil || !isDeadLetter {
@@ -134,14 +139,10 @@ func (r *run) lostBacklog(messages []int) ([]state.Snapshot, error) {
 	if err == nil {
 		err = r.changeBrokers(restartBroker)
 	}
-	if err == nil {
-		_, err = r.system.perform(w)
-	}
 	if err != nil {
 		return nil, err
 	}
-	want := r.faultFree.after(1)
-	return want, r.system.settle(1, want)
+	return r.consumeBacklog(w)
 }
 
 // restartBroker makes the broker of l discard what it keeps only in memory, and returns a line for the
