@@ -54,7 +54,7 @@ func (c *client) Serve(ctx context.Context, conn net.Conn) {
 		}
 		x := &exchange{ctx: ctx, server: server}
 		if err := x.decode(frame); err != nil {
-			c.gate.Refuse("a client does not speak Kafka's protocol: " + err.Error())
+			op.RefuseProtocol(c.gate, "a client does not speak Kafka's protocol: "+err.Error())
 			return
 		}
 		response, err := c.respond(x)

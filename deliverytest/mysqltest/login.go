@@ -156,7 +156,8 @@ func (s *session) greet(g greeting) (hello, error) {
 		case ok && h.capabilities&canTLS != 0 && s.client == s.socket && x.isStandIn.Load():
 			s.client = op.EndTLS(s.client)
 		case !ok, h.capabilities&canTLS != 0 && s.client == s.socket:
-			return h, s.refuse("a client does not speak MySQL's protocol without TLS, which is the only supported protocol")
+			op.RefuseProtocol(x.gate, "a client does not speak MySQL's protocol without TLS, which is the only supported protocol")
+			return h, io.EOF
 		case testdb.PrefixOf(h.user) != "" && h.user != x.user:
 			// The client has the generated user name of an earlier run, whose proxy listened on the
 			// same port.

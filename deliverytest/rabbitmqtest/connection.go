@@ -9,6 +9,8 @@ import (
 	"net"
 	"slices"
 	"time"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
 // This file proxies a client's connection to the broker, and translates the broker's frames for the
@@ -108,7 +110,7 @@ func (c *client) Serve(ctx context.Context, conn net.Conn) {
 	if _, err := io.ReadFull(x.from, greeting); err != nil {
 		return
 	} else if string(greeting) != "AMQP\x00\x00\x09\x01" {
-		x.refuse("does not speak AMQP 0-9-1 without TLS")
+		op.RefuseProtocol(x.gate, "a client of RabbitMQ does not speak AMQP 0-9-1 without TLS")
 		return
 	}
 	var err error

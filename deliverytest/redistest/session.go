@@ -70,8 +70,13 @@ var errOver = errors.New("the connection is over")
 
 func (c *client) Serve(_ context.Context, socket net.Conn) {
 	s := &session{client: c, peer: socket, socket: socket, hungUp: make(chan struct{})}
-	if err := s.serve(); !errors.Is(err, errOver) {
-		c.gate.Refuse("the proxy for Redis cannot serve a client: " + err.Error())
+	const cannot = "the proxy for Redis cannot serve a client: "
+	switch err := s.serve(); {
+	case errors.Is(err, errOver):
+	case errors.Is(err, errProtocol):
+		op.RefuseProtocol(c.gate, cannot+err.Error())
+	default:
+		c.gate.Refuse(cannot + err.Error())
 	}
 }
 

@@ -7,13 +7,14 @@ import (
 	"net"
 	"net/url"
 	"os"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/deliverylint/deliverylint/deliverytest"
 )
 
-// misuseCases must each get one failure that names the cause.
+// misuseCases must each get one failure that names the cause, unless the test is not to blame.
 func misuseCases() []testCase {
 	of := func(handle handler) func(*testing.T) { return messages(newService("", handle)) }
 	// hasty is for code that never returns. Only that call has to exceed the limit, even on a busy machine.
@@ -30,6 +31,17 @@ func misuseCases() []testCase {
 		u, _ := url.Parse(a.URL())
 		return net.Dial("tcp", u.Host)
 	}
+	pingRedis := func(_ context.Context, a *app, _ event) error {
+		conn, err := dial(a)
+		if err != nil {
+			return err
+		}
+		defer conn.Close()
+		conn.Write([]byte("*1\r\n$4\r\nPING\r\n"))
+		_, err = conn.Read(make([]byte, 1))
+		return err
+	}
+	var hasRun atomic.Bool
 	return []testCase{
 		{name: "noMessages", fails: "Messages needs something to send", test: func(t *testing.T) { newService("", credit).Messages(t) }},
 		{name: "manyMessages", fails: "takes at most 100 messages", test: messages(newService("", credit), make([]event, 101)...)},
@@ -80,15 +92,13 @@ func misuseCases() []testCase {
 			a.Cleanup(func() { db.Close() })
 			return errors.Join(setStatus(ctx, a, e), run(ctx, db, claimSQL, e.ID))
 		})},
-		{name: "otherProtocol", fails: "does not speak PostgreSQL's protocol", test: of(func(_ context.Context, a *app, _ event) error {
-			conn, err := dial(a)
-			if err != nil {
-				return err
+		{name: "otherProtocol", fails: "does not speak PostgreSQL's protocol", test: of(pingRedis)},
+		// A client that another test binary has left open may dial a proxy's port at any time.
+		{name: "strayClient", only: duplicate, test: of(func(ctx context.Context, a *app, e event) error {
+			if hasRun.Swap(true) && pingRedis(ctx, a, e) == nil {
+				return errors.New("the proxy responds to a client of Redis")
 			}
-			defer conn.Close()
-			conn.Write([]byte("*1\r\n$4\r\nPING\r\n"))
-			_, err = conn.Read(make([]byte, 1))
-			return err
+			return setStatus(ctx, a, e)
 		})},
 		{name: "serverSpeaksFirst", fails: "as those of MySQL do", test: messages(hasty(newService("", func(_ context.Context, a *app, _ event) error {
 			conn, err := dial(a)

@@ -66,6 +66,20 @@ func (g gate) Note(text string) {
 	})
 }
 
+var _ op.ProtocolJudge = gate{}
+
+// RefuseProtocol implements [op.ProtocolJudge]. A wrong address or protocol in the test shows in its
+// first fault-free run, which then ends. A later run only gets a line in its trace. The client is then
+// most likely one that another test binary has left open, and that still dials a port which has since
+// been given to this proxy. The default transport of kafka-go does that for as long as its process lives.
+func (g gate) RefuseProtocol(why string) {
+	if isFirst := g.run.faultFree.Works == nil; isFirst {
+		g.Refuse(why)
+		return
+	}
+	g.run.locked(func() { g.run.trace.Begins(judge.Nobody, "a connection is closed, because "+why, "") })
+}
+
 // Requeued implements [op.Gate]. It records that the process has sent its message back to the
 // broker, which may end an outage.
 func (g gate) Requeued(r op.Requeue) {

@@ -28,6 +28,22 @@ type Gate interface {
 	Refuse(why string)
 }
 
+// A ProtocolJudge is a [Gate] that decides whether a client with an unknown protocol ends the run.
+type ProtocolJudge interface {
+	// RefuseProtocol is called through the function [RefuseProtocol].
+	RefuseProtocol(why string)
+}
+
+// RefuseProtocol is like [Gate.Refuse], for a client that does not speak the server's protocol at all.
+// Such a client may belong to another test, so the run may go on. The proxy must close the connection.
+func RefuseProtocol(g Gate, why string) {
+	if judge, ok := g.(ProtocolJudge); ok {
+		judge.RefuseProtocol(why)
+	} else {
+		g.Refuse(why)
+	}
+}
+
 // An After function reports the server's response to a request to the test engine. The proxy calls
 // the function before it forwards the response to the client.
 //

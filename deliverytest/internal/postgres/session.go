@@ -153,7 +153,9 @@ func (s *session) readStartup(from *bufio.Reader) (startup []byte, isOwn bool, e
 		size, code := binary.BigEndian.Uint32(head), binary.BigEndian.Uint32(head[4:])
 		isKnown := code>>16 == 3 || code == cancelRequest || code == sslRequest || code == gssRequest
 		if !isKnown || size < 8 || size > 10000 {
-			return refuse("a client does not speak PostgreSQL's protocol without TLS, which is the only supported protocol")
+			const why = "a client does not speak PostgreSQL's protocol without TLS, which is the only supported protocol"
+			op.RefuseProtocol(s.proxy.gate, why)
+			return nil, false, errors.New(why)
 		}
 		startup := make([]byte, size)
 		if _, err := io.ReadFull(from, startup); err != nil {

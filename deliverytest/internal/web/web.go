@@ -104,7 +104,7 @@ func (x *proxy) Serve(ctx context.Context, conn net.Conn) {
 	case errors.Is(err, io.ErrUnexpectedEOF), errors.As(err, &cut):
 		return
 	case err != nil, r.ProtoMajor != 1, r.Header.Get("Upgrade") != "":
-		x.gate.Refuse("a client of " + x.name + " does not speak plain HTTP/1. " +
+		op.RefuseProtocol(x.gate, "a client of "+x.name+" does not speak plain HTTP/1. "+
 			"gRPC, WebSockets and other protocols need a server of the test's own; see Program.Routes")
 		return
 	case r.Method == http.MethodConnect, r.URL.IsAbs():
