@@ -134,6 +134,8 @@ func (j *Judge) bookkeeping(differences []state.Difference, o *Outcome) (pattern
 		case isKey(d.Source) && !isMainStore,
 			state.IsTable(d.Source) && (j.isOnlyAfterFault(d) || isCleanedUp || words.Bookkeeping.MatchString(d.Source)):
 			patterns = append(patterns, strconv.Quote(d.Source))
+		case d.IsOfReplacedCall(): // ignoring its header would hide each lost call for a tenant
+			return nil
 		case isNamed(d), isBackoff, d.IsHeader():
 			patterns = append(patterns, strconv.Quote(d.Pattern()))
 		default:

@@ -41,6 +41,30 @@ func TestGoldenFileListsSignature(t *testing.T) {
 	}
 }
 
+// TestHeaderOfSomeCalls compares two calls. Each header has a value that is new in each run.
+func TestHeaderOfSomeCalls(t *testing.T) {
+	var sent int
+	calls := func(hasHeader ...bool) Snapshot {
+		var requests []Request
+		for i, has := range hasHeader {
+			sent++
+			headers := map[string]string{}
+			if has {
+				headers["X-Bookmark"] = fmt.Sprint("k4Tn", sent, "Wq")
+			}
+			requests = append(requests, Request{Name: "POST h/in", Row: RequestRow(nil, headers, fmt.Appendf(nil, `{"n": %d}`, i))})
+		}
+		return Calls(requests, nil, nil)
+	}
+	for _, isInFirst := range []bool{false, true} {
+		want, ph := calls(isInFirst, true), NewPlaceholders(nil, "")
+		ph.Learn([]Snapshot{want}, []Snapshot{calls(isInFirst, true)})
+		if got := ph.Diff(want, calls(isInFirst, false)); (len(got) > 0) != isInFirst {
+			t.Errorf("if the first call has the header is %t, got the differences %q", isInFirst, names(got))
+		}
+	}
+}
+
 // TestReplacedCalls compares lists of PUT requests to one URL. Each is written as HEADER=VALUE:PRICE.
 // In a value, $ stands for a code that is new in each request, and @ for the current time.
 func TestReplacedCalls(t *testing.T) {
@@ -63,6 +87,8 @@ func TestReplacedCalls(t *testing.T) {
 	for _, c := range []struct{ want, got, ignored, pattern string }{
 		{want: "T=a:1 T=b:1", got: "T=a:1 T=a:1 T=b:1 T=a:1 T=b:1"},
 		{want: "T=a:1 T=b:1", got: "T=b:1", pattern: "(header).T.(replaced)"},
+		{want: "T=1790345112:1 T=b:1", got: "T=b:1", pattern: "(header).T.(replaced)"},
+		{want: "T=a:1 T=trial-2026-03-01:1 T=b:1", got: "T=a:1 T=b:1", pattern: "(header).T.(replaced)"},
 		{want: "T=a:1 T=b:1 T=a:2 T=b:2", got: "T=a:1 T=b:1 T=b:2", pattern: "(header).T.(replaced)"},
 		{want: "T=a:1 T=b:1", got: "T=a:2 T=b:1", ignored: "price"},
 		{want: "T=a:1 T=b:1", got: "T=b:1", ignored: "(header).T.(replaced)"},

@@ -67,7 +67,7 @@ func (d Difference) Excess() float64 {
 // the name ends in a fixed word, and otherwise ends before that part. One pattern selects all
 // the replaced calls that a header separates.
 func (d Difference) Pattern() string {
-	if isReplacedField(d.Source, d.Field) {
+	if d.IsOfReplacedCall() {
 		header, _, _ := strings.Cut(d.Field, replacedField)
 		return d.Source + "." + header + replacedField
 	}
@@ -88,6 +88,10 @@ func (d Difference) IsLacking() bool { return d.Kind == Missing || d.Kind == Cha
 
 // IsHeader reports whether the field that differs is a header, or a token in an HTTP call.
 func (d Difference) IsHeader() bool { return isOptional(d.Field) }
+
+// IsOfReplacedCall reports whether d concerns an HTTP call that a later call with another header seems to
+// replace.
+func (d Difference) IsOfReplacedCall() bool { return isReplacedField(d.Source, d.Field) }
 
 // Lateness returns the actual time minus the expected time if d is a changed time, and 0 for any
 // other difference.

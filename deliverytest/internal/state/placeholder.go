@@ -104,7 +104,7 @@ type fieldProfile struct {
 	// isStableHeader is true for a header or a secret's checksum that all fault-free runs agree on,
 	// apart from any time in it. The values of other headers, such as trace IDs, are not compared.
 	isStableHeader bool
-	// isAlwaysSent is true for a header that equally many HTTP calls have in all fault-free runs. A
+	// isAlwaysSent is true for a header that each HTTP call of its kind has in all fault-free runs. A
 	// call must have such a header, even if its value is not compared.
 	isAlwaysSent bool
 }
@@ -218,6 +218,16 @@ func samplesOf(snapshots []Snapshot) map[string]sample {
 	return samples
 }
 
+// isInEachOf reports whether each entry of the field's table, topic or HTTP call has the field. s must
+// have been collected from the given snapshots.
+func (s sample) isInEachOf(snapshots []Snapshot) bool {
+	for _, o := range s { // all values have the same source
+		others := func(e Entry) bool { return e.Source != o.Source }
+		return s.size() == len(slices.DeleteFunc(slices.Concat(snapshots...), others))
+	}
+	return false
+}
+
 // without returns the sorted values that occur more often in s than in other.
 func (s sample) without(other sample) []string {
 	return slices.DeleteFunc(sortedKeys(s), func(literal string) bool {
@@ -248,7 +258,7 @@ func (ph *Placeholders) Learn(first, other []Snapshot) {
 			}
 			f.isStableHeader = (f.isStableHeader || !isKnown) && len(differing) == 0 &&
 				!slices.ContainsFunc(sortedKeys(a[field]), hasNewID)
-			f.isAlwaysSent = (f.isAlwaysSent || !isKnown) && a[field].size() == b[field].size() &&
+			f.isAlwaysSent = (f.isAlwaysSent || !isKnown) && a[field].isInEachOf(first) && b[field].isInEachOf(other) &&
 				strings.HasPrefix(field, CallPrefix) && !strings.HasSuffix(field, secretField)
 		case a[field].size() == b[field].size():
 			// Learn how the field varies only if both runs have equally many values in it.

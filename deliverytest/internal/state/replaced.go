@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"maps"
 	"regexp"
-	"slices"
 	"strings"
 )
 
@@ -76,18 +75,18 @@ func (snap Snapshot) keepReplaced() {
 }
 
 // separatingHeaders returns the fields of those headers in rows that may select a resource. It leaves
-// out what a correct client renews for one resource: secrets, headers with a time in them, and the
-// preconditions of HTTP, such as If-Match.
+// out what a correct client renews for one resource: secrets, headers that have a time in each of their
+// values, and the preconditions of HTTP, such as If-Match.
 func separatingHeaders(rows []Row) []string {
-	isTime := func(token string) bool { return !isUUID(token) }
-	isRenewed := map[string]bool{}
+	separates := map[string]bool{}
 	for _, row := range rows {
 		for field, literal := range row {
-			if name, isHeader := strings.CutPrefix(field, headerPrefix); isHeader {
-				isRenewed[field] = isRenewed[field] || isSecretName(name) || isSecretField("", field) ||
-					strings.HasPrefix(name, "If-") || slices.ContainsFunc(tokensIn(literal), isTime)
+			name, isHeader := strings.CutPrefix(field, headerPrefix)
+			isRenewed := isSecretName(name) || isSecretField("", field) || strings.HasPrefix(name, "If-") || hasTime(literal)
+			if isHeader && !isRenewed {
+				separates[field] = true
 			}
 		}
 	}
-	return slices.DeleteFunc(sortedKeys(isRenewed), func(field string) bool { return isRenewed[field] })
+	return sortedKeys(separates)
 }

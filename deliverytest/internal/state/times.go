@@ -125,6 +125,21 @@ func ContainsTime(text string, from, to time.Time) bool {
 	})
 }
 
+// hasTime reports whether text contains any date or time.
+func hasTime(text string) bool {
+	return slices.ContainsFunc(tokensIn(text), func(token string) bool { return !isUUID(token) })
+}
+
+// HasTime reports whether a value in r contains any date or time.
+func (r Row) HasTime() bool {
+	for _, literal := range r {
+		if hasTime(literal) {
+			return true
+		}
+	}
+	return false
+}
+
 // An interval says how far a timestamp lies after the moment at which the service computed it, such
 // as about 30 days for an expiry date. It is a range because the moment at which the service read
 // the clock is unknown.
