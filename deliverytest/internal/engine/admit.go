@@ -123,7 +123,7 @@ func (r *run) recordProgress(p *Process, w *work, o op.Operation, effect fault.E
 		w.hasTried = true
 	}
 	if o.IsOutgoing() {
-		r.sends++
+		r.sends = append(r.sends, o)
 	}
 	if o.IsRejection {
 		r.cluesOf(w.Message).isRejected = true

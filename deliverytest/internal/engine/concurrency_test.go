@@ -350,6 +350,19 @@ func TestErrorPath(t *testing.T) {
 			return err
 		}}
 	}
+	// transferring makes a debit, a credit and the undoing of the debit with one statement.
+	transferring := func(isFlawed bool) service {
+		return service{handle: func(a *app, e event) error {
+			if err := addCents(a.db, event{Cents: -e.Cents}); err != nil {
+				return err
+			}
+			err := addCents(a.db, event{Cents: 3 * e.Cents})
+			for err != nil && addCents(a.db, e) != nil && !isFlawed {
+				a.sleep(time.Second)
+			}
+			return err
+		}}
+	}
 	const lost = "error path: accounts.cents too low + missing inbox"
 	runCases(t, []testCase{
 		{name: "no error path", service: service{handle: credit}, only: "error path", says: "no error leads to a write or publish"},
@@ -360,6 +373,8 @@ func TestErrorPath(t *testing.T) {
 		},
 		{name: "a refund", service: refunding(false), method: plan.Requests, only: "error path"},
 		{name: "a lost refund", service: refunding(true), method: plan.Requests, only: "error path", fails: []string{"error path: accounts without publish:credited"}},
+		{name: "a transfer is undone", service: transferring(false), method: plan.Requests, only: "error path"},
+		{name: "a transfer is not undone", service: transferring(true), method: plan.Requests, only: "error path", fails: []string{"error path: accounts without accounts.cents too low"}},
 		{name: "a retry topic", service: retrying(false), configure: ignoresRetries, only: "error path"},
 		{name: "a lost retry", service: retrying(true), configure: ignoresRetries, only: "error path", fails: []string{lost}},
 	})
@@ -408,16 +423,34 @@ func TestPassingTime(t *testing.T) {
 	ofTime := func(layout string) service {
 		return charging(func(r row) string { return r.ID + "-" + time.Now().Format(layout) })
 	}
+	// alsoCalling makes a call with an idempotency key for each delivery, beside a mark for ten minutes.
+	alsoCalling := service{handle: func(a *app, e event) error {
+		if err := remembering(10*time.Minute)(a, e); err != nil {
+			return err
+		}
+		return a.charge(e.ID, e.String())
+	}}.withAPI()
+	// republishing publishes the stored time of its payment for each delivery.
+	republishing := service{handle: func(a *app, e event) error {
+		_, err := a.db.insert("payments", row{ID: e.ID, Due: time.Now()})
+		rows, findErr := a.db.find("payments", noLock, withID(e.ID))
+		if err = errors.Join(err, findErr); err != nil {
+			return err
+		}
+		return a.Publish("paid", rows[0])
+	}}
 	const clock = "delayed restart: clock in the key of POST pay.example/charges"
 	runCases(t, []testCase{
 		{name: "a mark for an hour", service: service{handle: remembering(time.Hour)}},
 		{name: "a mark for ten minutes", service: service{handle: remembering(10 * time.Minute)}, fails: []string{"delayed duplicate: accounts.cents too high"}},
+		{name: "a repeated call hides no short mark", service: alsoCalling, only: "delayed", fails: []string{"delayed duplicate: accounts.cents too high"}},
+		{name: "a copy has a stored time", service: republishing, only: "delayed duplicate", says: "tolerated any mark in SQL"},
 		{name: "a timer changes the state meanwhile", service: expiring, only: "delayed"},
 		{
 			name: "a plain duplicate has the same result", service: service{handle: func(a *app, e event) error { return addCents(a.db, e) }},
 			only: "1/(delayed )?duplicate$", fails: []string{"duplicate: accounts.cents too high"},
 		},
-		{name: "a key from a stored time", service: charging(func(r row) string { return r.ID + "-" + r.Due.Format(time.DateTime) }), only: "delayed"},
+		{name: "a key from a stored time", service: charging(func(r row) string { return r.ID + "-" + r.Due.Format(time.DateTime) }), only: "delayed", says: "tolerated any mark in SQL"},
 		{
 			name: "a row has the date too", only: "delayed restart", says: "tolerated the present time in the idempotency key",
 			service: service{handle: func(a *app, e event) error {

@@ -38,8 +38,8 @@ type execution struct {
 	found []state.Difference
 	// unjudged says what the run could not judge; see [run.unjudged].
 	unjudged []string
-	// sends counts the run's publishes and HTTP writes; see [run.sends].
-	sends int
+	// sends holds the run's publishes and HTTP writes; see [run.sends].
+	sends []op.Operation
 	// placed lists the events of a scenario with partitions; see [run.placed].
 	placed []placedEvent
 	// hasRelayed is true if the outbox relay of an in-process test has done anything in the run.
@@ -159,11 +159,10 @@ func (t *Test) executeOnce(scenario *plan.Scenario, share int) *execution {
 		e.Err = fmt.Errorf("even if the two come one after the other, %w", pair.orders[0].err)
 		return e
 	}
-	resends := scenario.Plainer != nil &&
-		slices.ContainsFunc(t.executions[scenario.Plainer](), func(plain *execution) bool { return plain.sends > 0 })
+	resendsTime := scenario.Plainer != nil && slices.ContainsFunc(t.executions[scenario.Plainer](), (*execution).sendsTime)
 	r, err := t.withRun(from, share, func(r *run) (err error) {
 		r.pair = pair
-		r.resends = resends
+		r.resendsTime = resendsTime
 		r.faults.Add(scenario.Faults...)
 		e.want, err = scripts[scenario.Script](r, scenario.Messages)
 		e.got, err = r.snapshotUnless(err)

@@ -221,7 +221,7 @@ func (p *Process) Publish(topic string, body any) error {
 		p.run.giveUp(judge.Misuse, "the message to "+topic+" cannot be encoded: "+err.Error())
 		return err
 	}
-	o := op.Publishing(op.Message{Topic: topic}, op.NoRisk)
+	o := op.Publishing(op.Message{Topic: topic, Body: []byte(row.String())}, op.NoRisk)
 	o.Server = "the broker"
 	return p.Wrap(o, func() error {
 		p.run.locked(func() { p.run.addMessage(p, topic, row) })

@@ -76,9 +76,9 @@ type run struct {
 	// unjudged says what the run's script has seen, but could not judge. Only the goroutine that delivers
 	// the run's messages uses it.
 	unjudged []string
-	// resends is true if the service publishes or calls again for a plain duplicate. It is set only for
-	// the scenario of a delayed duplicate.
-	resends bool
+	// resendsTime is true if the service publishes or calls again for a plain duplicate, and sends a date or
+	// a time with that. It is set only for the scenario of a delayed duplicate.
+	resendsTime bool
 	// pair holds the serial runs for the scenario's two concurrent requests, or is nil.
 	pair *requestPair
 	// partitions is the number of partitions of the topics that the service publishes to, or 0 for a
@@ -104,9 +104,9 @@ type run struct {
 	turn *Process
 	// rivals holds the two processes of a race, and is nil outside a race.
 	rivals []*Process
-	// sends counts the publishes and HTTP writes since the start of the run, or since the delivery of
+	// sends holds the publishes and HTTP writes since the start of the run, or since the delivery of
 	// the scenario's duplicate.
-	sends int
+	sends []op.Operation
 	// hasOverlap is true once a process has got a second message while it was at work.
 	hasOverlap bool
 	// placed lists the events that the service has published, if r.partitions is set.
@@ -480,7 +480,8 @@ func (r *run) stop(p *Process) error {
 		return nil
 	}, nil)
 	if !closesWithin(c.done, limit) {
-		return r.giveUp(judge.TimedOut, c.overdue(limit)+". The handler may have left a transaction or a result open")
+		return r.giveUp(judge.TimedOut, c.overdue(limit)+
+			". The handler may have left a transaction or a result open. Or the function waits for a server, as a producer's Flush does, although the process has ended")
 	}
 	if c.err != nil {
 		return r.giveUp(judge.Misuse, c.name+" fails: "+c.err.Error())

@@ -162,7 +162,7 @@ func (r *run) duplicate(messages []int) ([]state.Snapshot, error) {
 	}
 	r.locked(func() {
 		r.trace.IsDuplicateNext = true
-		r.sends = 0
+		r.sends = nil
 	})
 	return r.faultFree.after(last), r.deliver(r.faultFree.after(last), i)
 }

@@ -20,19 +20,22 @@ const duplicateDelay = 50*time.Minute + 13*time.Second
 // the stores. The service's own timers may change the state meanwhile, so the duplicate must only
 // leave the state as it finds it.
 //
-// If the service sends something again for a duplicate, only keys expire, and the stored timestamps stay.
-// The service may send such a timestamp, whose change would make the repeat look like a new request.
+// If the service sends a time again for a duplicate, only keys expire, and the stored timestamps stay. That
+// time may be a stored one, whose change would make the repeat look like a new request.
 func (r *run) delayedDuplicate(messages []int) ([]state.Snapshot, error) {
 	i := messages[0]
 	if err := r.replay(0, i+1, i); err != nil {
 		return nil, err
+	}
+	if r.resendsTime {
+		r.unjudged = append(r.unjudged, "any mark in SQL that expires too soon, since the service sends a time again for a duplicate")
 	}
 	fixed := r.recordShift(duplicateDelay, "50 minutes pass in the databases")
 	err := r.eachStore(func(s op.Store) error {
 		if e, ok := s.(op.Expirer); ok {
 			return e.Expire(duplicateDelay)
 		}
-		if r.resends {
+		if r.resendsTime {
 			return nil
 		}
 		return s.ShiftTimes(duplicateDelay, fixed)
@@ -49,6 +52,17 @@ func (r *run) delayedDuplicate(messages []int) ([]state.Snapshot, error) {
 	}
 	r.locked(func() { r.trace.IsDuplicateNext = true })
 	return []state.Snapshot{before}, r.deliver(nil, i)
+}
+
+// sendsTime reports whether a publish or an HTTP write in e.sends has a date or a time. The headers of
+// a call do not count, since an API does not compare them with those of the first attempt.
+func (e *execution) sendsTime() bool {
+	return slices.ContainsFunc(e.sends, func(o op.Operation) bool {
+		if m := o.Message; o.Kind == op.Publish {
+			return state.Envelope(m.Key, m.ID, m.Headers, m.Body).HasTime()
+		}
+		return state.RequestRow(o.HTTP.Params, map[string]string{"key": o.HTTP.Key}, o.HTTP.Body).HasTime()
+	})
 }
 
 // delayedRestart runs the scenario in which the process crashes after an HTTP request for messages[0],

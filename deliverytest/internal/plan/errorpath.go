@@ -39,7 +39,7 @@ func (p planner) errorPaths(faults []*Scenario) (scenarios []*Scenario) {
 // first cause that leads to it.
 //
 // A handler may also undo a write by making the same statement again with other values. That counts too,
-// unless it may be the broker's redelivery, or is a retry of the failed statement.
+// unless it may be the broker's redelivery, or can only be a retry of the failed statement.
 func (run *FaultFreeRun) Variants(s *Scenario, afterFault func(cause *Scenario) []op.Operation) (variants []*Scenario) {
 	formOf := func(o op.Operation) string { return cmp.Or(o.Shape, o.Name.String()) }
 	isKnown := map[string]bool{}
@@ -54,7 +54,9 @@ func (run *FaultFreeRun) Variants(s *Scenario, afterFault func(cause *Scenario) 
 	for _, cause := range s.Causes {
 		for _, o := range afterFault(cause) {
 			isRepeat := slices.ContainsFunc(w.Handler, func(usual op.Operation) bool { return usual.Name == o.Name })
-			mayUndo := isRepeat && w.Delivery == nil && o.Name != cause.Faults[0].Operation.Name && !hasFault[o.ID()]
+			// If the first statement with this name has failed, there is no earlier one to undo.
+			isRetry := cause.Faults[0].Operation == o.Name.First()
+			mayUndo := isRepeat && w.Delivery == nil && !isRetry && !hasFault[o.ID()]
 			if !o.MayChange() || isKnown[formOf(o)] && !mayUndo {
 				continue
 			}
