@@ -188,7 +188,8 @@ func concurrentProgramCases() (cases []testCase) {
 		{"core right", "/^(overlap|race|.*duplicate)"}, {"core goroutines", overlap, `message 2 takes effect first: cursors.last[^:]*: got "s1", want "s2"`},
 		{"projector one-key", slowPartition}, {"projector one-partition", slowPartition},
 		{"projector two-keys", slowPartition, `own events for request 2 before those for request 1, sales lacks \{"id": "s2"\}`},
-		{"notifier right", hangUp}, {"notifier attached", hangUp, suggests("hang-up: sales without publish:sold")},
+		// Once kafka-go is connected, chance decides whether it publishes with a canceled context.
+		{"notifier right", hangUp}, {"notifier attached", "request_1" + hangUp, suggests("hang-up: sales without publish:sold")},
 		{"amqp not-durable", lostBacklog, "sales lacks.*forgets the messages in the queue sales"},
 		{"nats memory", lostBacklog, "sales lacks.*forgets the stream SALES"},
 		{"nats timer", "recorded", `If a timer does that, add "publish:sales" to Ignore and to StopAt`},
