@@ -435,6 +435,9 @@ func TestHurry(t *testing.T) {
 	p.Work.Counts[optest.Name(insert)] = 4
 	expect(time.Second, true, true)
 	expect(time.Minute, true, false)
+	// A second fault that is still pending does not keep the message from coming again.
+	p.watch.Faults.Add(fault.Fault{Kind: fault.ErrorPath})
+	expect(time.Minute, true, false)
 }
 
 // TestUnknownLoop checks that a background loop which was too slow to be learned stops counting as

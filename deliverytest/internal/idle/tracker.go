@@ -467,7 +467,8 @@ func (t *Tracker) Hurry(now time.Time) (expire, shift bool) {
 	)
 	w := t.watch
 	f := w.Faults
-	if f.IsReached() && now.Sub(t.Last) > silence && now.Sub(t.lastExpiry) > silence {
+	// If a run has two faults, it may take a redelivery after the first to reach the second.
+	if (f.IsReached() || f.IsInjected()) && now.Sub(t.Last) > silence && now.Sub(t.lastExpiry) > silence {
 		expire = true
 		t.lastExpiry = now
 	}
