@@ -213,14 +213,7 @@ func awaitBlocked(t *testing.T, s op.Session) {
 
 func TestIsBlocked(t *testing.T) {
 	onEachServer(t, func(t *testing.T, backend *op.Database) {
-		d := newDatabase(t, backend, twoRows)
-		p := attach(t, d)
-		// Other runs may occupy all connections with which the test creates and drops databases.
-		for admin := d.server.admin; admin.Stats().InUse < admin.Stats().MaxOpenConnections; {
-			conn, err := admin.Conn(context.Background())
-			check(t, err)
-			defer conn.Close()
-		}
+		p := attach(t, newDatabase(t, backend, twoRows))
 		for _, c := range []struct{ takes, waits, releases string }{
 			{"BEGIN; UPDATE t SET n = n + 1", "UPDATE t SET n = SLEEP(0.1) WHERE id = 1", "COMMIT"},
 			{"BEGIN; SELECT * FROM t WHERE id = 5 FOR UPDATE", "INSERT INTO t VALUES (6, 0)", "COMMIT"},
@@ -243,6 +236,30 @@ func TestIsBlocked(t *testing.T) {
 			if isBlocked(t, s) {
 				t.Fatal("a slow statement is blocked")
 			}
+		}
+	})
+}
+
+// TestIsBlockedBesideOtherRuns checks that a race need not wait for the connections with which other
+// runs create and drop their databases.
+func TestIsBlockedBesideOtherRuns(t *testing.T) {
+	onEachServer(t, func(t *testing.T, backend *op.Database) {
+		s := newDatabase(t, backend, twoRows).server
+		for s.admin.Stats().InUse < s.admin.Stats().MaxOpenConnections {
+			conn, err := s.admin.Conn(context.Background())
+			check(t, err)
+			defer conn.Close()
+		}
+		answered := make(chan error, 1)
+		go func() {
+			_, err := s.waitsForLock(0, slowResponseTime)
+			answered <- err
+		}()
+		select {
+		case err := <-answered:
+			check(t, err)
+		case <-time.After(2 * time.Minute):
+			t.Error("the question waits for a connection of other runs")
 		}
 	})
 }
