@@ -53,7 +53,7 @@ type sandboxOwner struct {
 // be closed when the command has ended.
 func (p *Process) newNetwork(c Command) (*sandbox.Network, error) {
 	h := &sandboxOwner{Process: p, listening: map[int]int{}}
-	policy := &sandbox.Policy{Settings: slices.Concat(c.Env, c.Args), Own: h.resolveOwn, Usual: p.resolveByPort}
+	policy := &sandbox.Policy{Settings: slices.Concat(c.Env, c.Args), Own: h.resolveOwn, Usual: p.resolveUsual}
 	for from, to := range c.Routes {
 		route, err := p.route(from, to)
 		if err != nil {
@@ -130,15 +130,15 @@ func (h *sandboxOwner) resolveOwn(a sandbox.Address) string {
 	return ""
 }
 
-// resolveByPort returns the address of the proxy for the server whose default port is the port of
-// a, such as PostgreSQL for 5432. It returns "" if process p has no such proxy. The proxy for the
+// resolveUsual returns the address of the proxy for the kind of server that is usually at a, such
+// as PostgreSQL for the port 5432. It returns "" if process p has no such proxy. The proxy for the
 // test's database is started on demand; a broker has a proxy only if the test's Start function has
 // asked for the broker's address. The caller must not hold run.mu.
-func (p *Process) resolveByPort(a sandbox.Address) string {
+func (p *Process) resolveUsual(a sandbox.Address) string {
 	if p.run.Database.Port == a.Port {
 		p.Attach(p.run.Database)
 	}
-	found := p.linksTo(func(l *link) bool { return l.backend.Port == a.Port && a.Port != 0 })
+	found := p.linksTo(func(l *link) bool { return l.backend.StandsFor(a.Host, a.Port) })
 	if len(found) == 0 {
 		return ""
 	}

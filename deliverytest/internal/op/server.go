@@ -23,11 +23,20 @@ type Backend struct {
 	// none.
 	Port int
 
+	// IsAt reports whether an address belongs to a server of this kind, although its port is not
+	// Port. An example is sqs.eu-west-1.amazonaws.com:443. IsAt may be nil.
+	IsAt func(host string, port int) bool
+
 	// IsWeb is true for a stubbed HTTP API.
 	IsWeb bool
 
 	// Open returns a new, empty server for one run.
 	Open func() (Server, error)
+}
+
+// StandsFor reports whether a program that dials the given address means a server of the kind b.
+func (b *Backend) StandsFor(host string, port int) bool {
+	return port != 0 && port == b.Port || b.IsAt != nil && b.IsAt(host, port)
 }
 
 // A Database is the [Backend] for the SQL server of one test. The test's Setup function and

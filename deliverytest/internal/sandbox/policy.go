@@ -111,7 +111,7 @@ type Policy struct {
 	// Own returns the address to connect to if the TCP address a belongs to something that the test
 	// runs: a stubbed HTTP API, a proxy or a program. Otherwise it returns "".
 	Own func(a Address) string
-	// Usual returns the address of the test's server whose default port is the port of a, such as
+	// Usual returns the address of the test's server of the kind that is usually at a, such as
 	// the test's PostgreSQL for port 5432, or "" if there is none.
 	Usual func(a Address) string
 }
