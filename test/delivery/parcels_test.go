@@ -1,0 +1,105 @@
+package delivery
+
+import (
+	"database/sql"
+	"fmt"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/deliverylint/deliverylint/deliverytest"
+	"github.com/deliverylint/deliverylint/deliverytest/natstest"
+)
+
+// This file tests that one table of flaws gives the same verdicts on each broker, with the service in parcels.
+
+// A parcelsBroker describes the tests of the service on one broker.
+type parcelsBroker struct {
+	// name is the folder of the broker's command.
+	name string
+	// test returns the test of a variant of that command.
+	test func(variant string) func(*testing.T)
+	// own holds the flaws that are typical of the broker, and their right twins.
+	own []parcelsVariant
+}
+
+// A parcelsVariant is a variant of the service. The fields only and fails are those of its [testCase].
+type parcelsVariant struct{ name, only, fails string }
+
+// commonVariants have these verdicts on each broker. The first is the right twin of all others.
+var commonVariants = []parcelsVariant{
+	{name: "right"},
+	{"no-inbox", "^message_1$/^duplicate$", `parcels.scans[^:]*: got 3, want 2`},
+	{"swallows-errors", "^message_1$/^failure_at_COMMIT", `parcels.scans[^:]*: got 1, want 2`},
+	{"acknowledges-early", "^message_1$/^crash_at_COMMIT", `parcels.scans[^:]*: got 1, want 2`},
+	{"publishes-once", "^message_1$/^crash_at_publish", `notices never gets`},
+	{"no-guard", "order", `parcels.place[^:]*: got "depot", want "van"`},
+}
+
+func parcelsBrokers() []parcelsBroker {
+	return []parcelsBroker{
+		parcelsOnNATS,
+	}
+}
+
+var parcelsOnNATS = parcelsBroker{name: "nats", test: func(variant string) func(*testing.T) {
+	message := func(body string) natstest.Message { return natstest.Message{Subject: "scans", Body: body} }
+	return testParcels(parcelsService("nats", variant, natstest.URL, natstest.Sender), message)
+}}
+
+func (b parcelsBroker) cases() (cases []testCase) {
+	for _, variants := range [][]parcelsVariant{commonVariants, b.own} {
+		for _, v := range variants {
+			cases = append(cases, testCase{name: b.name + " " + v.name, only: v.only, fails: v.fails, test: b.test(v.name)})
+		}
+	}
+	return cases
+}
+
+func parcelsCases() (cases []testCase) {
+	for _, b := range parcelsBrokers() {
+		cases = append(cases, b.cases()...)
+	}
+	return cases
+}
+
+// moduleVariable holds the folder of this module. A case runs in another folder, and builds its program from this one.
+const moduleVariable = "DELIVERY_MODULE"
+
+func TestParcels(t *testing.T) {
+	t.Parallel()
+	_, postgres := server(t)
+	runCases(t, parcelsCases(), isLong, postgres, moduleSetting(t))
+}
+
+func moduleSetting(t *testing.T) string {
+	dir, err := os.Getwd()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return moduleVariable + "=" + dir
+}
+
+// parcelsService returns the service for a variant of the command in the given folder.
+func parcelsService[M any](folder, variant string, address func(*deliverytest.Process) string, sender func(*deliverytest.Process) deliverytest.Handler[M]) deliverytest.Service[M] {
+	return deliverytest.Service[M]{
+		Setup: func(db *sql.DB, _ string) error {
+			_, err := db.Exec(`CREATE TABLE inbox (id text PRIMARY KEY);
+				CREATE TABLE parcels (id text PRIMARY KEY, place text, number int, scans int);
+				INSERT INTO parcels VALUES ('p1', 'shop', 0, 0)`)
+			return err
+		},
+		Start: func(p *deliverytest.Process) (deliverytest.Handler[M], error) {
+			path := filepath.Join(os.Getenv(moduleVariable), "parcels", folder)
+			return sender(p), p.Run(deliverytest.Program{Path: path, Args: []string{variant, address(p), p.URL()}})
+		},
+	}.Accept("copies of notices", "they have the same ID")
+}
+
+// testParcels returns a test that sends two scans of one parcel to s. message makes the message for the body of a scan.
+func testParcels[M any](s deliverytest.Service[M], message func(body string) M) func(*testing.T) {
+	const scan = `{"id": "s%d", "parcel": "p1", "number": %[1]d, "place": %q}`
+	return func(t *testing.T) {
+		s.Messages(t, message(fmt.Sprintf(scan, 1, "depot")), message(fmt.Sprintf(scan, 2, "van")))
+	}
+}
