@@ -468,3 +468,34 @@ func TestUnknownLoop(t *testing.T) {
 		t.Error("a statement between two messages is an operation of the first")
 	}
 }
+
+// On a busy machine, statements of the start come while the run watches the idle program.
+func TestSlowStartIsNoPoll(t *testing.T) {
+	const migration = "SELECT columns"
+	p := startLearning(t, migration, poll)
+	p.startWork()
+	p.execute(insert, 1)
+	p.wantAwaited("repeat its poll " + migration)
+	p.execute(poll, 0)
+	p.sleep(p.watch.Patience() + time.Second)
+	p.wantAwaited("repeat its poll " + poll) // it has come since the message, so it is a poll, however late
+	p.execute(poll, 0)
+	p.becomeIdle()
+	if got := p.watch.BackgroundQueries(); len(got) != 1 || got[0].Shape != poll {
+		t.Errorf("the background queries are %v, want only %q", got, poll)
+	}
+}
+
+// A fault-free run that begins again makes each statement of the start once more.
+func TestStatementOfTwoStartsIsNoPoll(t *testing.T) {
+	const cleanup = "DELETE outbox"
+	p := startLearning(t)
+	p.watch.Learner.IsIdle = true
+	p.execute(cleanup, 0)
+	p = start(t, p.watch.Profile, FaultFree)
+	p.watch.Learn(p.now, func() {})
+	p.execute(cleanup, 0)
+	if p.watch.HasPoll() {
+		t.Errorf("the run waits for %q", p.watch.polls())
+	}
+}

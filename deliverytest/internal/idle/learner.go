@@ -119,6 +119,7 @@ func (l *Learner) recordRequest(t *Tracker, o op.Operation, now time.Time) {
 	u.name = o.Name
 	u.last = now
 	u.count++
+	u.outlastsStart = u.outlastsStart || t.Work != nil
 	// Classify the statement as a background query, a part of the start, or work on a message, by
 	// what the program is doing at the moment.
 	switch {
@@ -213,13 +214,18 @@ func (l *Learner) recordLateWork(o op.Operation, now time.Time) {
 
 // recordIdle is called when the run declares the process t idle. It notes which background queries
 // the run has not waited for, and classifies each query whose response has changed as an outbox
-// relay's poll or as a query that only observes, such as one for statistics.
+// relay's poll or as a query that only observes, such as one for statistics. A poll that the run has
+// waited for in vain becomes a statement of the start.
 func (l *Learner) recordIdle(t *Tracker) {
 	l.idleSince = t.Last
 	polls := l.polls()
 	for shape, u := range l.shapes {
-		if u.role == background {
-			l.skipped[shape] = l.skipped[shape] || !slices.Contains(polls, shape)
+		switch isAwaited := slices.Contains(polls, shape); {
+		case isAwaited && u.mayBeOfStart():
+			u.role = atStart
+			l.shapes[shape] = u
+		case u.role == background:
+			l.skipped[shape] = l.skipped[shape] || !isAwaited
 			l.shapes[shape] = u.whenIdle()
 		}
 	}

@@ -45,8 +45,11 @@ type usage struct {
 	count int
 	// last is the time at which the program has most recently made the statement.
 	last time.Time
-	// period is the longest interval between two consecutive executions of the statement.
+	// period is the longest interval between two consecutive executions of the statement in one
+	// run. It is 0 if no run has repeated the statement.
 	period time.Duration
+	// outlastsStart is true if the program has made the statement after its first message.
+	outlastsStart bool
 	// idleResponse is what the statement returns when the program has no work. It is nil before the
 	// first response.
 	idleResponse *op.Response
@@ -99,7 +102,13 @@ func (u usage) isRelay() bool { return u.role == background && u.behavior == rel
 
 // isFrequent reports whether the statement has been repeated, and always within twice
 // [ShortPeriod].
-func (u usage) isFrequent() bool { return u.count > 1 && u.period < 2*ShortPeriod }
+func (u usage) isFrequent() bool { return u.period > 0 && u.period < 2*ShortPeriod }
+
+// mayBeOfStart reports whether the statement counts as a background query only because it came just
+// before the first message. On a busy machine, a statement of the program's start can come that late.
+func (u usage) mayBeOfStart() bool {
+	return u.role == background && !u.isSlowPoll && !u.outlastsStart
+}
 
 // mayFindWork reports whether the statement is the poll of an outbox relay, or is a background
 // query whose response has changed, and which may therefore turn out to be such a poll.
@@ -135,7 +144,7 @@ func (u usage) whenIdle() usage {
 // like an outbox. Such a query may find work after a fault. A DELETE does not count, since it only
 // cleans up.
 func (u usage) readsOutbox() bool {
-	return u.role == background && u.count > 1 && state.IsOutbox(u.name.Target) && u.name.Verb != "DELETE"
+	return u.role == background && u.period > 0 && state.IsOutbox(u.name.Target) && u.name.Verb != "DELETE"
 }
 
 // A Profile holds what the fault-free runs have learned about a program: which statements it makes

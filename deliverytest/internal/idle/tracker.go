@@ -372,6 +372,8 @@ func (t *Tracker) AwaitedPoll(isBlocked bool, now time.Time) string {
 		case isFollower && !hasPolled && now.Sub(t.Last) > w.Patience():
 			// Only the replica that is elected leader makes the poll with this shape. This process
 			// is a follower, so do not wait for it to poll.
+		case w.Learner != nil && w.shapes[shape].mayBeOfStart() && now.Sub(t.Last) > w.Patience():
+			// The statement has not come again since the first message, so it was part of a slow start.
 		default:
 			return "repeat its poll " + w.shapes[shape].name.String()
 		}
