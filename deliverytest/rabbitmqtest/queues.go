@@ -37,6 +37,10 @@ type queue struct {
 	// isPrivate is true if the queue is exclusive or has a generated name.
 	isPrivate bool
 
+	// mayDiscard is true if the queue can lose a message that nobody has received: the queue is
+	// auto-delete, has a maximum length, or the service has purged or deleted it.
+	mayDiscard bool
+
 	// isForReplies is true if a published message has named the queue in its reply-to property.
 	isForReplies bool
 
@@ -364,9 +368,9 @@ func (c *client) Unacknowledged() (string, error) {
 	if _, err := c.DeadLetters(); err != nil {
 		return "", err
 	}
-	// gracePeriod is how long the test waits for an expected delivery while the queues are empty.
-	// After that, the message is assumed to have been deleted with its queue, or sent to an
-	// exchange that routes it nowhere. The final state shows whether the loss matters.
+	// gracePeriod is how long the test waits for an expected delivery that may never come, while the
+	// queues are empty. After that, the message is assumed to have been deleted with its queue, or
+	// sent to an exchange that routes it nowhere. The final state shows whether the loss matters.
 	const gracePeriod = 3 * time.Second
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -374,6 +378,8 @@ func (c *client) Unacknowledged() (string, error) {
 	case c.unacked > 0:
 		return unacked, nil
 	case c.due == 0:
+	case c.deliversAll():
+		return "get its message", nil
 	case c.dueSince.IsZero():
 		c.dueSince = time.Now()
 		fallthrough
@@ -383,6 +389,18 @@ func (c *client) Unacknowledged() (string, error) {
 		c.expect(-c.due)
 	}
 	return "", nil
+}
+
+// deliversAll reports whether each message in transit must reach a consumer, however long a busy
+// broker takes. The caller must hold s.mu.
+func (s *server) deliversAll() bool {
+	for name, q := range s.queues {
+		isDeadEnd := !q.isConsumed && !s.getsDeadLetters(name)
+		if isDeadEnd || q.isPrivate || q.mayDiscard || q.ttl > 0 {
+			return false
+		}
+	}
+	return !s.hasFailed && !s.hasExpiring
 }
 
 // Expire implements [op.Consumer]. It ends the wait of all messages in retry queues by rejecting

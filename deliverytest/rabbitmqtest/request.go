@@ -108,7 +108,10 @@ func (x *connection) rename(r request, f frame) []frame {
 		x.setBinding(binding{route{exchange, key}, name, false}, r.method == queueBind)
 		return one(payload.shortString(x.queueFor(r, name)).shortString(x.exchangeFor(r, exchange)).shortString(key).raw(r.rest))
 	case queuePurge, queueDelete:
-		return one(start().shortString(x.queueFor(r, x.queueName(r))).raw(r.rest))
+		payload := start()
+		name := x.queueName(r)
+		x.editQueue(name, func(q *queue) { q.mayDiscard = true })
+		return one(payload.shortString(x.queueFor(r, name)).raw(r.rest))
 	case basicConsume:
 		const noAck = 2
 		payload := start()
@@ -258,6 +261,8 @@ func (x *connection) declareQueue(r request) []frame {
 		q.isDurable = bits&durable != 0
 		q.isNameless = given == ""
 		q.isPrivate = given == "" || bits&exclusive != 0
+		isBounded := args.get("x-max-length") != nil || args.get("x-max-length-bytes") != nil
+		q.mayDiscard = q.mayDiscard || bits&autoDelete != 0 || isBounded
 		q.isQuorum = string(args.get("x-queue-type")) == "quorum"
 		if limit := args.get("x-delivery-limit"); q.isQuorum && limit == nil {
 			// Since RabbitMQ 4, the default allows 20 redeliveries after the first delivery.
