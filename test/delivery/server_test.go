@@ -142,3 +142,12 @@ func TestTemporaryServer(t *testing.T) {
 		return os.IsNotExist(err) && !strings.Contains(string(listing), dir)
 	})
 }
+
+// TestStrayClient checks that a passing test says that it has closed a connection.
+func TestStrayClient(t *testing.T) {
+	_, variable := server(t)
+	c := child{name: "strayClient", only: duplicate, dir: t.TempDir(), env: []string{variable}}
+	if output := c.expect(t, "", "-test.v"); !strings.Contains(output, "tolerated a connection that was closed, because ") {
+		t.Errorf("the log has no note:\n%s", output)
+	}
+}

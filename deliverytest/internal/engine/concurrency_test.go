@@ -444,13 +444,13 @@ func TestPassingTime(t *testing.T) {
 		{name: "a mark for an hour", service: service{handle: remembering(time.Hour)}},
 		{name: "a mark for ten minutes", service: service{handle: remembering(10 * time.Minute)}, fails: []string{"delayed duplicate: accounts.cents too high"}},
 		{name: "a repeated call hides no short mark", service: alsoCalling, only: "delayed", fails: []string{"delayed duplicate: accounts.cents too high"}},
-		{name: "a copy has a stored time", service: republishing, only: "delayed duplicate", says: "tolerated any mark in SQL"},
+		{name: "a copy has a stored time", service: republishing, only: "delayed duplicate", says: "tolerated that an inbox row may expire too soon"},
 		{name: "a timer changes the state meanwhile", service: expiring, only: "delayed"},
 		{
 			name: "a plain duplicate has the same result", service: service{handle: func(a *app, e event) error { return addCents(a.db, e) }},
 			only: "1/(delayed )?duplicate$", fails: []string{"duplicate: accounts.cents too high"},
 		},
-		{name: "a key from a stored time", service: charging(func(r row) string { return r.ID + "-" + r.Due.Format(time.DateTime) }), only: "delayed", says: "tolerated any mark in SQL"},
+		{name: "a key from a stored time", service: charging(func(r row) string { return r.ID + "-" + r.Due.Format(time.DateTime) }), only: "delayed", says: "tolerated that an inbox row may expire too soon"},
 		{
 			name: "a row has the date too", only: "delayed restart", says: "tolerated the present time in the idempotency key",
 			service: service{handle: func(a *app, e event) error {

@@ -69,7 +69,7 @@ func (g gate) Note(text string) {
 var _ op.ProtocolJudge = gate{}
 
 // RefuseProtocol implements [op.ProtocolJudge]. A wrong address or protocol in the test shows in its
-// first fault-free run, which then ends. A later run only gets a line in its trace. The client is then
+// first fault-free run, which then ends. A later run goes on, and the log says so. The client is then
 // most likely one that another test binary has left open, and that still dials a port which has since
 // been given to this proxy. The default transport of kafka-go does that for as long as its process lives.
 func (g gate) RefuseProtocol(why string) {
@@ -77,7 +77,10 @@ func (g gate) RefuseProtocol(why string) {
 		g.Refuse(why)
 		return
 	}
-	g.run.locked(func() { g.run.trace.Begins(judge.Nobody, "a connection is closed, because "+why, "") })
+	g.run.locked(func() {
+		g.run.strays = append(g.run.strays, "a connection that was closed, because "+why)
+		g.run.trace.Begins(judge.Nobody, "a connection is closed, because "+why, "")
+	})
 }
 
 // Requeued implements [op.Gate]. It records that the process has sent its message back to the

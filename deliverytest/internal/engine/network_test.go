@@ -75,11 +75,11 @@ func TestAddresses(t *testing.T) {
 		}
 	}
 
-	databaseAddr := h.resolveByPort(address(t, "db.example:5432"))
+	databaseAddr := h.resolveUsual(address(t, "db.example:5432"))
 	if _, want := h.Attach(databaseBackend); databaseAddr != want {
 		t.Errorf("the database's default port leads to %q, want %q", databaseAddr, want)
 	}
-	if got := h.resolveByPort(address(t, "cache.example:6379")); got != "" {
+	if got := h.resolveUsual(address(t, "cache.example:6379")); got != "" {
 		t.Errorf("the default port of a server that the test lacks leads to %q", got)
 	}
 	if notes := test.Notes(); len(notes) != 1 || !strings.HasPrefix(notes[0], "db.example:5432 leads to the database") {

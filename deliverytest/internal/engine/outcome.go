@@ -180,7 +180,7 @@ func (t *Test) executeOnce(scenario *plan.Scenario, share int) *execution {
 	e.faults = r.faults.Clone()
 	e.deleted = r.deleted
 	e.found = r.found
-	e.unjudged = r.unjudged
+	e.unjudged = slices.Concat(r.unjudged, r.strays)
 	e.sends = r.sends
 	e.placed = r.placed
 	e.KeyConflicts = r.keyConflicts

@@ -76,6 +76,9 @@ type run struct {
 	// unjudged says what the run's script has seen, but could not judge. Only the goroutine that delivers
 	// the run's messages uses it.
 	unjudged []string
+	// strays describes each connection that was closed for its protocol; see [gate.RefuseProtocol]. It is
+	// guarded by mu.
+	strays []string
 	// resendsTime is true if the service publishes or calls again for a plain duplicate, and sends a date or
 	// a time with that. It is set only for the scenario of a delayed duplicate.
 	resendsTime bool

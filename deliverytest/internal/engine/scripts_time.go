@@ -28,7 +28,7 @@ func (r *run) delayedDuplicate(messages []int) ([]state.Snapshot, error) {
 		return nil, err
 	}
 	if r.resendsTime {
-		r.unjudged = append(r.unjudged, "any mark in SQL that expires too soon, since the service sends a time again for a duplicate")
+		r.unjudged = append(r.unjudged, "that an inbox row may expire too soon: the test cannot tell, since the service sends a time again for a duplicate")
 	}
 	fixed := r.recordShift(duplicateDelay, "50 minutes pass in the databases")
 	err := r.eachStore(func(s op.Store) error {
