@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/deliverylint/deliverylint/deliverytest"
@@ -26,14 +27,15 @@ type parcelsBroker struct {
 // A parcelsVariant is a variant of the service. The fields only and fails are those of its [testCase].
 type parcelsVariant struct{ name, only, fails string }
 
-// commonVariants have these verdicts on each broker. The first is the right twin of all others.
+// commonVariants have these verdicts on each broker. Each flaw follows its right twin.
 var commonVariants = []parcelsVariant{
 	{name: "right"},
-	{"no-inbox", "^message_1$/^duplicate$", `parcels.scans[^:]*: got 3, want 2`},
-	{"swallows-errors", "^message_1$/^failure_at_COMMIT", `parcels.scans[^:]*: got 1, want 2`},
-	{"acknowledges-early", "^message_1$/^crash_at_COMMIT", `parcels.scans[^:]*: got 1, want 2`},
+	{"no-inbox", "^message_1$/^duplicate$", `parcels.scans[^:]*: got 2, want 1`},
+	{"swallows-errors", "^message_1$/^failure_at_COMMIT", `parcels.scans[^:]*: got 0, want 1`},
+	{"acknowledges-early", "^message_1$/^crash_at_COMMIT", `parcels.scans[^:]*: got 0, want 1`},
 	{"publishes-once", "^message_1$/^crash_at_publish", `notices never gets`},
-	{"no-guard", "order", `parcels.place[^:]*: got "depot", want "van"`},
+	{name: "guard"},
+	{"no-guard", "", `parcels.place[^:]*: got "depot", want "van"`},
 }
 
 func parcelsBrokers() []parcelsBroker {
@@ -44,7 +46,7 @@ func parcelsBrokers() []parcelsBroker {
 
 var parcelsOnNATS = parcelsBroker{name: "nats", test: func(variant string) func(*testing.T) {
 	message := func(body string) natstest.Message { return natstest.Message{Subject: "scans", Body: body} }
-	return testParcels(parcelsService("nats", variant, natstest.URL, natstest.Sender), message)
+	return testParcels(variant, parcelsService("nats", variant, natstest.URL, natstest.Sender), message)
 }}
 
 func (b parcelsBroker) cases() (cases []testCase) {
@@ -69,7 +71,15 @@ const moduleVariable = "DELIVERY_MODULE"
 func TestParcels(t *testing.T) {
 	t.Parallel()
 	_, postgres := server(t)
-	runCases(t, parcelsCases(), isLong, postgres, moduleSetting(t))
+	for _, b := range parcelsBrokers() {
+		t.Run(b.name, func(t *testing.T) {
+			t.Parallel()
+			env := []string{postgres, moduleSetting(t)}
+			// The cases start together. With an empty build cache, each would compile all packages.
+			child{name: b.name + " right", only: "recorded", dir: t.TempDir(), env: append(env, record)}.expect(t, "")
+			runCases(t, b.cases(), isLong, env...)
+		})
+	}
 }
 
 func moduleSetting(t *testing.T) string {
@@ -93,13 +103,18 @@ func parcelsService[M any](folder, variant string, address func(*deliverytest.Pr
 			path := filepath.Join(os.Getenv(moduleVariable), "parcels", folder)
 			return sender(p), p.Run(deliverytest.Program{Path: path, Args: []string{variant, address(p), p.URL()}})
 		},
-	}.Accept("copies of notices", "they have the same ID")
+	}
 }
 
 // testParcels returns a test that sends two scans of one parcel to s. message makes the message for the body of a scan.
-func testParcels[M any](s deliverytest.Service[M], message func(body string) M) func(*testing.T) {
+func testParcels[M any](variant string, s deliverytest.Service[M], message func(body string) M) func(*testing.T) {
 	const scan = `{"id": "s%d", "parcel": "p1", "number": %[1]d, "place": %q}`
 	return func(t *testing.T) {
-		s.Messages(t, message(fmt.Sprintf(scan, 1, "depot")), message(fmt.Sprintf(scan, 2, "van")))
+		first, second := message(fmt.Sprintf(scan, 1, "depot")), message(fmt.Sprintf(scan, 2, "van"))
+		if strings.HasSuffix(variant, "guard") {
+			s.AnyOrder(t, first, second)
+		} else {
+			s.Accept("copies of notices", "they have the same ID").Messages(t, first, second)
+		}
 	}
 }
