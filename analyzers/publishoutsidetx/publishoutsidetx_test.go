@@ -1,6 +1,7 @@
 package publishoutsidetx_test
 
 import (
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -42,5 +43,23 @@ func TestBrokerClient(t *testing.T) {
 		if f.BrokerClient != "github.com/IBM/sarama" {
 			t.Errorf("%v: got client %q, want sarama", f.Pos, f.BrokerClient)
 		}
+	}
+}
+
+// A plan leads to a test for a stream of Redis, but not for a list.
+func TestRedisStream(t *testing.T) {
+	cases, err := analysistest.Load(publishoutsidetx.Name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	found, err := cases.Findings()
+	found = slices.DeleteFunc(found, func(f finding.Finding) bool {
+		return filepath.Base(f.Pos.Filename) != "jobs.go" || !strings.Contains(f.BrokerClient, "go-redis")
+	})
+	if err != nil || len(found) != 2 {
+		t.Fatalf("got %d findings and error %v", len(found), err)
+	}
+	if xadd, lpush := found[0], found[1]; !xadd.IsOnRedisStream || lpush.IsOnRedisStream {
+		t.Errorf("got %t for XAdd, and %t for LPush", xadd.IsOnRedisStream, lpush.IsOnRedisStream)
 	}
 }

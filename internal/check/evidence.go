@@ -16,7 +16,8 @@ func (p *Pass) Findings() []finding.Finding {
 	var out []finding.Finding
 	for r := range crash.Each(p.reports, func(d decision) string { return d.site.At.Func.Symbol }) {
 		f, s := *r.finding, r.site
-		f.Chains, f.AckStyle, f.BrokerClient = p.Chains(s), p.ackStyle(s), p.brokerClient(s)
+		f.Chains, f.AckStyle = p.Chains(s), p.ackStyle(s)
+		p.addBrokerClient(&f, s)
 		p.addCallers(&f, s)
 		f.EntryPoints = entries.entryPoints(&f, s)
 		impact.Assess(p.Prog, &f, s.code())

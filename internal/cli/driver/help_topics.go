@@ -36,10 +36,10 @@ func printTestHelp(w io.Writer, args []string) error {
 
 func testUsage(w io.Writer) {
 	fmt.Fprint(w, `The library deliverytest runs a function or a whole program on PostgreSQL, MySQL
-or Redis, and Kafka, RabbitMQ or NATS. After a fault-free run, it runs one
-scenario for each fault, such as a crash, a duplicate, a race, an outage, an
-ambiguous failure, a backlog or a shutdown. Each scenario must end in the same
-final state as the fault-free run.
+or Redis, with Kafka, RabbitMQ, NATS, SQS, asynq or Redis Streams, and sees its
+email. After a fault-free run, it runs one scenario for each fault, such as a
+crash, a duplicate, a race, an outage, an ambiguous failure, a backlog or a
+shutdown. Each scenario must end in the same final state as the fault-free run.
 
 Each of these prints a complete test to adapt:
 `)
@@ -60,15 +60,18 @@ belongs in the service's module.
 
 PostgreSQL must be installed, or named by a URL in DELIVERYTEST_POSTGRES. With
 Database: mysqltest.Database, that is MySQL or MariaDB, and DELIVERYTEST_MYSQL.
-Redis must be installed only if the test uses redistest. Kafka and NATS run
-inside the test. For RabbitMQ, set DELIVERYTEST_RABBITMQ to the URL of a virtual
-host for tests. Give the service only the test's addresses:
+Redis must be installed for redistest, and moto_server for sqstest. Kafka, NATS
+and SMTP run inside the test. For RabbitMQ, set DELIVERYTEST_RABBITMQ to the URL
+of a virtual host for tests. Give the service only the test's addresses:
   p.URL()                        postgres://USER:PASSWORD@127.0.0.1:PORT/NAME?...
                                  or USER:PASSWORD@tcp(127.0.0.1:PORT)/NAME?...
-  redistest.Addr(p)              127.0.0.1:PORT
+  redistest.Addr(p)              127.0.0.1:PORT, also for asynq
+  redistest.Streams(p)           the same, and each stream is a topic
   kafkatest.Addr(p, topics...)   127.0.0.1:PORT
   rabbitmqtest.URL(p)            amqp://guest:guest@127.0.0.1:PORT/
   natstest.URL(p)                nats://127.0.0.1:PORT
+  sqstest.URL(p)                 http://127.0.0.1:PORT, for SQS and SNS
+  smtptest.Addr(p)               127.0.0.1:PORT
   p.Serve(host, handler)         http://127.0.0.1:PORT, a stub of that HTTP API
 A program inherits no environment, and can connect only to these servers,
 whatever its .env says. Their default ports and the stubbed hosts are redirected
@@ -77,8 +80,10 @@ or Args connects to your machine. Any other connection fails the test, which
 prints the line to add. C code or a binary needs Program.Open.
 As Setup, deliverytest.Migrate(folder, inserts...) applies a folder of SQL files.
 A broker's Sender(p) sends the messages, or p.Sender(port) the HTTP requests.
+redistest has TaskSender(p) for asynq, and EntrySender(p) for streams.
 If the program also consumes what it publishes, list that topic in StopAt.
 Calls to a stubbed API are compared too, and get 503, 429 and lost responses.
+So are emails, which get 451 and lost responses.
 
 Then:
   1. Before the fix, run DELIVERYTEST_RECORD=1 go test -run NAME. That writes

@@ -38,7 +38,10 @@ func (t Test) Source() string { return strings.TrimSpace(excerpts()[t.excerpt()]
 // otherStores ends each example, since those are written for PostgreSQL.
 const otherStores = `
 // On MySQL or MariaDB, add "Database: mysqltest.Database" to the Service. p.URL()
-// is then a DSN. If the service uses Redis, give it redistest.Addr(p) in Start.
+// is then a DSN. In Start, give the service redistest.Addr(p) for Redis and asynq,
+// redistest.Streams(p) for Redis Streams, sqstest.URL(p) for SQS and SNS, and
+// smtptest.Addr(p) for email. To test a consumer of one of these brokers, send a
+// redistest.Task, a redistest.Entry or an sqstest.Message.
 `
 
 func (t Test) excerpt() string { return "test/" + string(t.Name) }
@@ -106,7 +109,11 @@ func hasTestStore(f *finding.Finding, s Service) bool {
 var testClients = slices.Concat(franzGo.modules, kafkaGo.modules, sarama.modules, confluent.modules, []string{
 	"github.com/rabbitmq/amqp091-go", "github.com/streadway/amqp", "github.com/wagslane/go-rabbitmq", "github.com/nats-io/nats.go",
 	"github.com/ThreeDotsLabs/watermill-kafka", "github.com/ThreeDotsLabs/watermill-amqp", "github.com/ThreeDotsLabs/watermill-nats/v2",
+	"github.com/ThreeDotsLabs/watermill-redisstream", "github.com/ThreeDotsLabs/watermill-aws",
+	"github.com/aws/aws-sdk-go-v2/service/sqs", "github.com/aws/aws-sdk-go-v2/service/sns", asynqClient,
 })
+
+const asynqClient = "github.com/hibiken/asynq"
 
 // hasTestBroker reports whether the message of f passes through a broker that the library has.
 func hasTestBroker(f *finding.Finding, s Service) bool {
@@ -114,10 +121,14 @@ func hasTestBroker(f *finding.Finding, s Service) bool {
 	switch {
 	case watermill.has(f.BrokerClient): // its interfaces do not tell the backend
 		return importsOne
+	case f.IsOnRedisStream:
+		return true
 	case f.BrokerClient != "":
 		return broker{modules: testClients}.has(f.BrokerClient)
 	case f.Option != nil: // the finding is at the options of the client
 		return broker{modules: testClients}.has(f.Option.Package)
+	case testOfCategory(f) == finding.AcknowledgementTest && f.AckStyle == finding.AckByResult:
+		return s.ProgramImports(asynqClient)
 	case testOfCategory(f) == finding.AcknowledgementTest: // the client calls the handler
 		return importsOne && slices.Contains([]finding.AckStyle{finding.AckByAMQP, finding.AckByJetStream, finding.AckByOffset}, f.AckStyle)
 	}

@@ -252,6 +252,8 @@ type Finding struct {
 	// BrokerClient is the import path of the client that sends the message, or that receives the one
 	// which is acknowledged too early. It is "" if that is unknown.
 	BrokerClient string
+	// IsOnRedisStream reports whether that client's call is one for a stream of Redis, such as XAdd.
+	IsOnRedisStream bool
 	// OnRequest reports whether the finding is shown only if the user has turned on its category
 	// or rule by name.
 	OnRequest bool
