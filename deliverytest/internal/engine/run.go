@@ -484,7 +484,7 @@ func (r *run) stop(p *Process) error {
 	}, nil)
 	if !closesWithin(c.done, limit) {
 		return r.giveUp(judge.TimedOut, c.overdue(limit)+
-			". The handler may have left a transaction or a result open. Or the function waits for a server, as a producer's Flush does, although the process has ended")
+			". The handler may have left a transaction or a result open. The function may also wait for a server that it cannot reach after a crash, as a producer's Flush does")
 	}
 	if c.err != nil {
 		return r.giveUp(judge.Misuse, c.name+" fails: "+c.err.Error())

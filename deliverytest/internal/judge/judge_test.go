@@ -216,6 +216,8 @@ func TestAdvice(t *testing.T) {
 		{inRelay(differing(backoff)), ignore + `"outbox.due"\n`},
 		{inRelay(differing(change("plans", "paid_until", `"<now+200d>"`, `"<now+100d>"`))), noIgnore + ".*in one transaction"},
 		{inRelay(differing(change("wallets", "cents", "2", "1"))), noIgnore},
+		{differing(change(state.CallPrefix+"PUT api/prices", "(header).Tenant", `"a"`, `"b"`)), ignore + `"[^"]*Tenant"\n`},
+		{differing(change(state.CallPrefix+"PUT api/prices", "(header).Tenant.(replaced).0", `"a"`, `"b"`)), noIgnore},
 		{differing(change("redis:price:*", "value", `"old"`, `"new"`)), noIgnore},
 		{aged(differing(change("holds", "status", `"expired"`, `"held"`)), change("outbox", "attempts", "2", "1")), ignore + `"outbox.attempts"\n`},
 		{differing(change("redis:hits:*", "value", "2", "1")), ignore + `"redis:hits:\*"\n`},

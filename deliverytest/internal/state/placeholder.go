@@ -218,12 +218,20 @@ func samplesOf(snapshots []Snapshot) map[string]sample {
 	return samples
 }
 
-// isInEachOf reports whether each entry of the field's table, topic or HTTP call has the field. s must
-// have been collected from the given snapshots.
-func (s sample) isInEachOf(snapshots []Snapshot) bool {
+// entryCounts returns how many entries the snapshots have for each table, topic or HTTP call.
+func entryCounts(snapshots []Snapshot) map[string]int {
+	counts := map[string]int{}
+	for _, e := range slices.Concat(snapshots...) {
+		counts[e.Source]++
+	}
+	return counts
+}
+
+// isInEach reports whether each entry of the field's table, topic or HTTP call has the field. counts
+// is the result of [entryCounts] for the snapshots from which s has been collected.
+func (s sample) isInEach(counts map[string]int) bool {
 	for _, o := range s { // all values have the same source
-		others := func(e Entry) bool { return e.Source != o.Source }
-		return s.size() == len(slices.DeleteFunc(slices.Concat(snapshots...), others))
+		return s.size() == counts[o.Source]
 	}
 	return false
 }
@@ -240,6 +248,7 @@ func (s sample) without(other sample) []string {
 // still finds a difference between the two runs afterwards, the service is not deterministic.
 func (ph *Placeholders) Learn(first, other []Snapshot) {
 	a, b := samplesOf(first), samplesOf(other)
+	inFirst, inOther := entryCounts(first), entryCounts(other)
 	ph.mu.Lock()
 	defer ph.mu.Unlock()
 	ph.count(vocabulary(a, b), vocabulary(b, a))
@@ -258,7 +267,7 @@ func (ph *Placeholders) Learn(first, other []Snapshot) {
 			}
 			f.isStableHeader = (f.isStableHeader || !isKnown) && len(differing) == 0 &&
 				!slices.ContainsFunc(sortedKeys(a[field]), hasNewID)
-			f.isAlwaysSent = (f.isAlwaysSent || !isKnown) && a[field].isInEachOf(first) && b[field].isInEachOf(other) &&
+			f.isAlwaysSent = (f.isAlwaysSent || !isKnown) && a[field].isInEach(inFirst) && b[field].isInEach(inOther) &&
 				strings.HasPrefix(field, CallPrefix) && !strings.HasSuffix(field, secretField)
 		case a[field].size() == b[field].size():
 			// Learn how the field varies only if both runs have equally many values in it.
