@@ -213,6 +213,10 @@ var usualServers = map[int]string{
 	3306: "add this to the Service: Database: mysqltest.Database",
 }
 
+// mailPorts holds the ports that smtptest stands for. They are not among [usualServers], because a
+// test may pass such a port on localhost to its program, for a fake server of its own.
+var mailPorts = []int{25, 465, 587, 1025, 2525}
+
 // Refusal returns the message with which a test fails when its program tries to connect to a, an
 // address that the test does not provide. The message includes the code that would provide it.
 // lacksDatabase is true if the test has a database to which the program has not connected.
@@ -233,6 +237,8 @@ func Refusal(a Address, lacksDatabase bool) string {
 	case a.Network == "udp":
 	case usualServers[a.Port] != "":
 		lines = append(lines, "To redirect the connection to the test's own server, "+usualServers[a.Port])
+	case slices.Contains(mailPorts, a.Port):
+		lines = append(lines, "To redirect the connection to the test's own mail server, call smtptest.Addr(p) in Start")
 	case a.Port == 80, a.Port == 443:
 		serve(a.Host)
 	default:

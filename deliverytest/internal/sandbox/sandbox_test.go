@@ -53,6 +53,7 @@ func TestRefusal(t *testing.T) {
 		{"tcp", "pay.test", 443}:   `p.Serve("pay.test", `,
 		{"tcp", "localhost", 8081}: `p.Serve("localhost:8081", `,
 		{"tcp", "mq.test", 5672}:   "call rabbitmqtest.URL(p)",
+		{"tcp", "mail.test", 465}:  "call smtptest.Addr(p)",
 		{"udp", "ntp.test", 123}:   `Routes: map[string]string{"ntp.test:123": ADDRESS}`,
 		{"unix", "/run/a.sock", 0}: `Routes: map[string]string{"/run/a.sock": "/run/a.sock"}`,
 	} {
