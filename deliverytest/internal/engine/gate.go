@@ -83,6 +83,16 @@ func (g gate) RefuseProtocol(why string) {
 	})
 }
 
+var _ op.SandboxReporter = gate{}
+
+// IsSandboxed implements [op.SandboxReporter]. It reports whether the process is a program whose
+// executables all run in the sandbox.
+func (g gate) IsSandboxed() bool {
+	g.run.mu.Lock()
+	defer g.run.mu.Unlock()
+	return len(g.commands) > 0 && len(g.networks) == len(g.commands)
+}
+
 // Requeued implements [op.Gate]. It records that the process has sent its message back to the
 // broker, which may end an outage.
 func (g gate) Requeued(r op.Requeue) {

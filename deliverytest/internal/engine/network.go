@@ -61,7 +61,29 @@ func (p *Process) newNetwork(c Command) (*sandbox.Network, error) {
 		}
 		policy.Routes = append(policy.Routes, route)
 	}
+	policy.Routes = p.withTLSRoutes(policy.Routes)
 	return sandbox.NewNetwork(policy, h)
+}
+
+// withTLSRoutes adjusts the routes that lead to a server with a second proxy for TLS; see
+// [op.Backend.TLS]. If such a route covers the port for TLS, that port leads to the second proxy. The
+// caller must not hold run.mu.
+func (p *Process) withTLSRoutes(routes []sandbox.Route) []sandbox.Route {
+	var added []sandbox.Route
+	for i, route := range routes {
+		for _, l := range p.linksTo(func(l *link) bool { return l.Addr() == route.To && l.backend.TLS != nil }) {
+			_, route.To = p.Attach(l.backend.TLS)
+			switch port := l.backend.TLS.Port; route.From.Port {
+			case port:
+				routes[i] = route
+			case 0:
+				route.From.Port = port
+				added = append(added, route)
+			}
+		}
+	}
+	// The first route for an address counts, so one that the test has declared keeps its precedence.
+	return append(routes, added...)
 }
 
 // route converts one entry of [Command.Routes] to a route of the sandbox, which leads connections

@@ -111,3 +111,24 @@ func TestRoutes(t *testing.T) {
 		}
 	}
 }
+
+func TestRoutesToTLS(t *testing.T) {
+	_, h, _ := newHost(t)
+	plain, secure := new(brokerConfig).backend(), new(brokerConfig).backend()
+	plain.TLS, secure.Port = secure, 465
+	_, plainAddr := h.Attach(plain)
+	_, secureAddr := h.Attach(secure)
+	route := func(from, to string) sandbox.Route { return sandbox.Route{From: address(t, from), To: to} }
+	policy := sandbox.Policy{Own: h.resolveOwn, Routes: h.withTLSRoutes([]sandbox.Route{
+		route("a.example:465", plainAddr), route("a.example:26", plainAddr), route("b.example", plainAddr),
+		route("c.example", plainAddr), route("c.example:465", "127.0.0.1:9"),
+	})}
+	for from, want := range map[string]string{
+		"a.example:465": secureAddr, "a.example:26": plainAddr, "b.example:465": secureAddr, "b.example:587": plainAddr,
+		"c.example:465": "127.0.0.1:9",
+	} {
+		if _, got := policy.Decide(address(t, from)); got != want {
+			t.Errorf("%s leads to %q, want %q", from, got, want)
+		}
+	}
+}

@@ -337,10 +337,15 @@ func isUnused(l *link) bool { return l.Usage().Total == l.testConns }
 // which the program has never connected, or "" if there is none. The caller must not hold run.mu.
 func (p *Process) unusedAddressHint() string {
 	var stores, others []string
-	for _, l := range p.linksTo(func(l *link) bool { return len(p.commands) > 0 && isUnused(l) && !l.backend.IsWeb }) {
+	isNeglected := func(l *link) bool {
+		// A server may have two proxies, of which a program needs only one; see [op.Backend.TLS].
+		isUsed := func(other *link) bool { return other.backend.Name == l.backend.Name && !isUnused(other) }
+		return len(p.commands) > 0 && !l.backend.IsWeb && !slices.ContainsFunc(p.links, isUsed)
+	}
+	for _, l := range p.linksTo(isNeglected) {
 		if isStore(l) {
 			stores = append(stores, l.backend.Name)
-		} else {
+		} else if !slices.Contains(others, l.backend.Name) {
 			others = append(others, l.backend.Name)
 		}
 	}

@@ -39,6 +39,23 @@ func Fingerprint() [32]byte { return sha256.Sum256(certificate().Certificate[0])
 
 // EndTLS terminates TLS on conn, on which a program in the sandbox has begun a TLS handshake. It
 // returns the connection from which the proxy reads plain text.
-func EndTLS(conn net.Conn) net.Conn {
-	return tls.Server(conn, &tls.Config{Certificates: []tls.Certificate{certificate()}, SessionTicketsDisabled: true})
+func EndTLS(conn net.Conn) net.Conn { return tls.Server(conn, TLSConfig()) }
+
+// TLSConfig returns the configuration of [EndTLS], for a library that terminates TLS by itself.
+func TLSConfig() *tls.Config {
+	return &tls.Config{Certificates: []tls.Certificate{certificate()}, SessionTicketsDisabled: true}
+}
+
+// A SandboxReporter is a [Gate] that knows whether its process runs in the sandbox.
+type SandboxReporter interface {
+	// IsSandboxed is called through the function [TrustsCertificate].
+	IsSandboxed() bool
+}
+
+// TrustsCertificate reports whether the process behind g accepts the certificate of [EndTLS]. The
+// code of an in-process test does not, and neither does a prebuilt binary. The caller must hold no
+// lock, because g takes the engine's lock.
+func TrustsCertificate(g Gate) bool {
+	reporter, ok := g.(SandboxReporter)
+	return ok && reporter.IsSandboxed()
 }
