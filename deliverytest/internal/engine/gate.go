@@ -171,10 +171,10 @@ func (r *run) decidePublish(through *Process, o op.Operation) decision {
 		case m.IsDeduplicated && r.deduplicated[key]:
 			// A single broker would drop this duplicate by its ID. The engine must drop it instead,
 			// since each of the two processes of a race has a separate broker.
-			r.addMessage(p, m.Topic, nil)
+			r.addMessage(p, m, nil)
 		default:
 			r.deduplicated[key] = r.deduplicated[key] || m.IsDeduplicated
-			r.addMessage(p, m.Topic, state.Envelope(m.Key, m.ID, m.Headers, m.Body))
+			r.addMessage(p, m, state.Envelope(m.Key, m.ID, m.Headers, m.Body))
 			if m.HasPartition && r.partitions > 0 && p.work != nil {
 				r.placed = append(r.placed, placedEvent{m.Placement(), p.work.Message})
 			}

@@ -224,7 +224,7 @@ func (p *Process) Publish(topic string, body any) error {
 	o := op.Publishing(op.Message{Topic: topic, Body: []byte(row.String())}, op.NoRisk)
 	o.Server = "the broker"
 	return p.Wrap(o, func() error {
-		p.run.locked(func() { p.run.addMessage(p, topic, row) })
+		p.run.locked(func() { p.run.addMessage(p, o.Message, row) })
 		return nil
 	})
 }

@@ -302,13 +302,13 @@ type effects struct {
 	states map[string]*sharedState
 }
 
-// addMessage records that process p has published to a topic, and adds row to the final state as
-// the message. row is nil for a duplicate that the broker drops. The caller holds run.mu.
-func (r *run) addMessage(p *Process, topic string, row state.Row) {
+// addMessage records that process p has published m, and adds row to the final state as the fields of
+// m. row is nil for a duplicate that the broker drops. The caller holds run.mu.
+func (r *run) addMessage(p *Process, m op.Message, row state.Row) {
 	r.relay.HasRivalPublished = r.relay.HasRivalPublished || p.IsStandby
 	if row != nil {
 		r.Secrets.AddMessage(row)
-		r.published = append(r.published, state.Entry{Source: state.TopicPrefix + topic, Row: row})
+		r.published = append(r.published, state.Entry{Source: state.TopicPrefix + m.Topic, Row: row, IsForPerson: m.IsForPerson})
 	}
 }
 

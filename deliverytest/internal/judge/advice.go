@@ -158,6 +158,9 @@ func (j *Judge) usualFix(g *group) fault.Fix {
 	isSent := func(d state.Difference) bool { return state.IsSent(d.Source) }
 	isCall := func(d state.Difference) bool { return strings.HasPrefix(d.Source, state.CallPrefix) }
 	isRepeatedCall := func(d state.Difference) bool { return d.Kind == state.Duplicate && isCall(d) }
+	onlyCopiesForPerson := !slices.ContainsFunc(differences, func(d state.Difference) bool {
+		return d.Kind != state.Duplicate || !j.FaultFree.IsForPerson(d.Source)
+	})
 	switch w := g.results[0]; {
 	case w.name == earlyAck:
 		return fault.Fix{Text: "acknowledge a message only after its work is stored", Rule: "earlyack"}
@@ -173,6 +176,9 @@ func (j *Judge) usualFix(g *group) fault.Fix {
 		return fault.Fix{Text: "send the rows of one key in the order of a sequence, and to stop at the first failure", Rule: "outboxrelay"}
 	case has(isRepeatedCall):
 		return fault.Fix{Text: "send the same idempotency key with each attempt", Rule: "effectunkeyed"}
+	case g.family == fault.AnyFault.String() && onlyCopiesForPerson:
+		return fault.Fix{Text: "accept this copy, since no code can send an email exactly once. " +
+			"Keep the list of faults in that line, so that a copy without any fault still fails the test"}
 	case g.Kind.MayStall && !has(func(d state.Difference) bool { return !j.isOnlyAfterFault(d) }):
 		return fault.Fix{} // the service has gone on, and has only kept a dead letter or a log
 	case g.Kind.Fix.Text != "":

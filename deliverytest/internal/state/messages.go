@@ -51,10 +51,10 @@ const (
 // idOf returns the best kind of ID that the message rows[i] carries. rows is the whole state of a
 // run, and originals is the result of [originalsOf]. A value is an ID only if no different message
 // of the topic has it too. An HTTP call has no ID, since an API recognizes a repeated request only
-// by its idempotency key.
+// by its idempotency key. Nor has a message for a person.
 func (ph *Placeholders) idOf(rows []splitEntry, originals []int, i int) IDKind {
 	message := rows[i]
-	if !strings.HasPrefix(message.Source, TopicPrefix) {
+	if !strings.HasPrefix(message.Source, TopicPrefix) || message.IsForPerson {
 		return NoID
 	}
 	// isOwn reports whether no different message of the topic has the same values in the fields.
@@ -194,7 +194,7 @@ func (ph *Placeholders) reorderedIf(want, got Snapshot, isSameEntity func(a, b R
 
 // reordered returns a difference for each topic on which got has messages in another order than
 // want, with isSameEntity deciding whether two messages must stay in order. It skips a message that
-// does not occur exactly once in want.
+// does not occur exactly once in want, and a message for a person.
 func (ph *Placeholders) reordered(want, got Snapshot, isSameEntity func(a, b Row) bool) (list []Difference) {
 	a, b := ph.split(want), ph.split(got)
 	matchTimes(a, b)
@@ -216,7 +216,7 @@ func (ph *Placeholders) reordered(want, got Snapshot, isSameEntity func(a, b Row
 	sent := map[string][]int{}
 	for i, e := range withoutNumbers(render(b, ownPlaceholder)) {
 		k := e.key()
-		if !strings.HasPrefix(e.Source, TopicPrefix) || originals[i] != i || len(positions[k]) != 1 {
+		if !strings.HasPrefix(e.Source, TopicPrefix) || e.IsForPerson || originals[i] != i || len(positions[k]) != 1 {
 			continue
 		}
 		at := positions[k][0]

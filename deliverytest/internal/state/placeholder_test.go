@@ -153,6 +153,20 @@ func TestRepeatIsInOrder(t *testing.T) {
 	}
 }
 
+func TestMessageForPerson(t *testing.T) {
+	emails := of(`publish:e {"order_id": `+id(1)+`, "id": "a"}`, `publish:e {"order_id": `+id(1)+`, "id": "b"}`)
+	for _, isForPerson := range []bool{false, true} {
+		emails[0].IsForPerson, emails[1].IsForPerson = isForPerson, isForPerson
+		ph := NewPlaceholders(nil, "")
+		if d := ph.Diff(emails, append(emails, emails[0])); len(d) != 1 || (d[0].ID == NoID) != isForPerson {
+			t.Errorf("with IsForPerson %t, a copy gives %+v", isForPerson, d)
+		}
+		if d := ph.Reordered(emails, Snapshot{emails[1], emails[0]}); (d == nil) != isForPerson {
+			t.Errorf("with IsForPerson %t, another order gives %+v", isForPerson, d)
+		}
+	}
+}
+
 // The generated relay sends different keys concurrently, whatever else their messages share.
 func TestOrderOfGeneratedOutbox(t *testing.T) {
 	const row = `outbox {"position": 1, "aggregatetype": "t", "type": "t", "payload": {}, "created_at": 0, ` +

@@ -60,6 +60,9 @@ type Entry struct {
 	// IsRemoved is true for a table row that existed at the start of the run and no longer exists.
 	// An update shows as one removed row and one added row.
 	IsRemoved bool
+	// IsForPerson is true for a message that a person reads, such as an email. Such a message has no ID
+	// by which a duplicate is skipped, and need not stay in order.
+	IsForPerson bool
 	// Resource is the URL that an HTTP call such as a PUT replaces, without its tokens and
 	// signatures. Of several calls for one resource, only the last counts. It is empty for any other
 	// entry.
@@ -385,6 +388,12 @@ func (snap Snapshot) rewrite(with func(e Entry, name string) string) Snapshot {
 // Has reports whether snap has any entry from the given table, topic or other source.
 func (snap Snapshot) Has(source string) bool {
 	return slices.ContainsFunc(snap, func(e Entry) bool { return e.Source == source })
+}
+
+// IsForPerson reports whether a person reads the messages that snap has from the given source; see
+// [Entry.IsForPerson].
+func (snap Snapshot) IsForPerson(source string) bool {
+	return slices.ContainsFunc(snap, func(e Entry) bool { return e.Source == source && e.IsForPerson })
 }
 
 // Count returns the number of rows and messages that snap adds to the tables and topics whose names
