@@ -394,10 +394,11 @@ func (p planner) faultsAt(i int, operations []op.Operation, isRelay bool) (scena
 			switch {
 			case isOutage && hasOutage[o.Server]:
 				continue
-			case kind.IsAmbiguous() && o.Kind == op.Publish && isRelay && !p.IsProgram:
+			case kind.IsAmbiguous() && o.Kind == op.Publish && isRelay && !p.IsProgram && !o.Message.IsForPerson:
 				// Skip the ambiguous failure of a relay's publish in an in-process test. The
 				// relay's next round would repeat the publish, which the scenario with a crash at
-				// the relay's next statement already shows.
+				// the relay's next statement already shows. An email is an exception: a mail client
+				// does not replace its lost connection by itself, so the relay must do that.
 				continue
 			case isOutage && p.IsProgram:
 				s.IsLong = true
