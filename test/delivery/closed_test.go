@@ -85,7 +85,7 @@ func portableCases() []testCase {
 		pay("new-key", lostAnswer, chargedTwice+`.*Post "https://pay.test/charges\?k=xxxxx": EOF`, nil),
 		pay("unknown", lostAnswer, `if the answer to POST pay.test/charges is lost, payments.state[^:]*: got "declined"`, nil),
 		pay("budget", firstMessage+"^outage_at_POST", "if pay.test refuses each operation.*POST pay.test/charges never takes effect", nil),
-		pay("mail", "", `tries to connect to mail.test:587 by TCP.*Routes: map\[string\]string\{"mail.test:587": ADDRESS\}`, nil),
+		pay("mail", "", `tries to connect to mail.test:587 by TCP.*call smtptest.Addr\(p\).*Routes: map\[string\]string\{"mail.test:587": ADDRESS\}`, nil),
 	}
 }
 

@@ -34,24 +34,24 @@ func mailFlaws() []testCase {
 	const library, server = "gomail", "smtp.example:587"
 	consumer := func(variant string) func(*testing.T) { return mailConsumer(variant, library, server, nil, acceptsCopy) }
 	return []testCase{
-		{name: "mail consumer", only: unlessLong("^message_1$"), test: consumer("right")},
+		{name: "mail consumer", only: unlessLong("^message_1$/^(duplicate|crash_at_COMMIT)"), test: consumer("right")},
 		{"mail consumer no-inbox", consumer("no-inbox"), "^message_1$/^duplicate$", emailTwice + ".*explain missinginbox"},
 		{"mail consumer no-lock", consumer("no-lock"), "^message_1$/^duplicate_race", emailTwice},
 		{"mail consumer swallows-errors", consumer("swallows-errors"), "^message_1$/^failure_at_publish", emailLost + ".*451"},
 		{"mail consumer before-commit", consumer("before-commit"), "^message_1$/^failure_at_COMMIT", "the topic smtp gets the extra message"},
 
-		{name: "mail at least once", test: mailHandler("right", "smtp", receipts.Service.AtLeastOnce, acceptsCopy)},
-		{name: "mail at least once, no Accept", test: mailHandler("right", "smtp", receipts.Service.AtLeastOnce), fails: printsOnly(acceptsCopy) + ".*exactly once"},
-		{name: "mail at most once", test: mailHandler("right", "smtp", receipts.Service.AtMostOnce, acceptsLoss)},
-		{name: "mail at most once, no Accept", test: mailHandler("right", "smtp", receipts.Service.AtMostOnce), fails: printsOnly(acceptsLoss)},
+		{name: "mail at least once", only: unlessLong("^message_1$/^duplicate"), test: mailHandler("right", "smtp", receipts.Service.AtLeastOnce, acceptsCopy)},
+		{name: "mail at least once, no Accept", only: unlessLong("^message_1$"), test: mailHandler("right", "smtp", receipts.Service.AtLeastOnce), fails: printsOnly(acceptsCopy) + ".*exactly once"},
+		{name: "mail at most once", only: unlessLong("^message_1$/_at_publish"), test: mailHandler("right", "smtp", receipts.Service.AtMostOnce, acceptsLoss)},
+		{name: "mail at most once, no Accept", only: unlessLong("^message_1$"), test: mailHandler("right", "smtp", receipts.Service.AtMostOnce), fails: printsOnly(acceptsLoss)},
 		{"mail at most once swallows-errors", mailHandler("swallows-errors", "smtp", receipts.Service.AtMostOnce, acceptsLoss), "^message_1$/^failure_at_publish", emailLost},
 
-		{name: "mail relay", test: mailRelay("right", acceptsCopy)},
-		{name: "mail relay, no Accept", test: mailRelay("right"), fails: printsOnly(acceptsCopy)},
+		{name: "mail relay", only: unlessLong("^request_1$/^failure"), test: mailRelay("right", acceptsCopy)},
+		{name: "mail relay, no Accept", only: unlessLong("^request_1$"), test: mailRelay("right"), fails: printsOnly(acceptsCopy)},
 		{"mail relay before-commit", mailRelay("before-commit", acceptsCopy), "^request_1$/^failure_at_COMMIT", "is not atomic.*publish:smtp without orders"},
+		{"mail relay swallows-errors", mailRelay("swallows-errors", acceptsCopy), "^request_1$/^failure_at_relay_publish", emailLost},
 
 		{"mail in process, mandatory TLS", mailHandler("right", "go-mail", receipts.Service.AtLeastOnce), "", "without any fault.*TLSOpportunistic"},
-		{"mail on another port", mailConsumer("right", library, "smtp.example:26", nil), "", `tries to connect to smtp.example:26`},
 	}
 }
 

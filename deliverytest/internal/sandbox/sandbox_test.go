@@ -63,6 +63,18 @@ func TestRefusal(t *testing.T) {
 	}
 }
 
+// A test that does not use smtptest may pass the address of its own mail server.
+func TestOwnMailServer(t *testing.T) {
+	none := func(Address) string { return "" }
+	for _, port := range mailPorts {
+		a := Address{"tcp", "localhost", port}
+		p := Policy{Settings: []string{"SMTP_ADDR=" + a.String()}, Own: none, Usual: none}
+		if got, _ := p.Decide(a); got != Keep {
+			t.Errorf("%v gets the decision %d", a, got)
+		}
+	}
+}
+
 func TestDatabaseOnAnotherPort(t *testing.T) {
 	const route = `Routes: map[string]string{"localhost:5434": p.URL()}`
 	a := Address{"tcp", "localhost", 5434}
