@@ -56,7 +56,9 @@ func mailFlaws() []testCase {
 }
 
 // printsOnly returns a pattern for the output of a test with one failure, which the given argument of Accept covers.
-func printsOnly(what string) string { return `Failure 1 of 1.*Accept\("` + regexp.QuoteMeta(what) + `"` }
+func printsOnly(what string) string {
+	return `Failure 1 of 1.*Accept\("` + regexp.QuoteMeta(what) + `"`
+}
 
 // mailLibraries send the same emails in different ways. Each meets the two faults of the mail server.
 func mailLibraries() []testCase {
