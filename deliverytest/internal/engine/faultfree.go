@@ -121,6 +121,8 @@ type faultFreeRun struct {
 	// unusedSubscriptions is a note for the test's log. It names the topics that the program reads,
 	// but to which the test sends nothing. It is "" if there are no such topics.
 	unusedSubscriptions string
+	// brokers lists the kinds of servers that a program has used as brokers.
+	brokers []*op.Backend
 }
 
 // after returns the state of the fault-free run after the messages 0 to i, as a list of right

@@ -39,7 +39,7 @@ func (p *Process) waitFor(missing func() (string, error)) error {
 // called with run.mu held. If p has got SIGTERM, awaitIdle instead waits for p to exit, and kills p
 // if that takes too long. The caller must not hold run.mu.
 func (p *Process) awaitIdle(quiet func() time.Duration) error {
-	r, brokers := p.run, p.linksTo(isBroker)
+	r := p.run
 	return p.waitFor(func() (poll string, err error) {
 		r.mu.Lock()
 		event := p.Events
@@ -64,12 +64,12 @@ func (p *Process) awaitIdle(quiet func() time.Duration) error {
 			// messages are acknowledged, so there is no need to check that again.
 			return poll, nil
 		}
-		for _, l := range brokers {
-			if what, err := l.consumer.Unacknowledged(); err != nil {
-				return "", fmt.Errorf("asking %s about its messages: %w", l.backend.Name, err)
-			} else if what != "" {
-				r.locked(func() { p.owed = what })
-				return what, p.shortenWait(l)
+		if what, err := p.askBrokers(op.Consumer.Unacknowledged); what != "" || err != nil {
+			return what, err
+		}
+		if poll == "" {
+			if what, err := p.askBrokers(skipDelay); what != "" || err != nil {
+				return what, err
 			}
 		}
 		r.mu.Lock()
@@ -80,6 +80,29 @@ func (p *Process) awaitIdle(quiet func() time.Duration) error {
 		}
 		return poll, nil
 	})
+}
+
+// askBrokers returns the first thing that process p must still do for its messages, according to ask,
+// and shortens the wait for that broker. It returns "" if ask returns "" for each broker. The caller
+// must not hold run.mu.
+func (p *Process) askBrokers(ask func(op.Consumer) (string, error)) (string, error) {
+	for _, l := range p.linksTo(isBroker) {
+		if what, err := ask(l.consumer); err != nil {
+			return "", fmt.Errorf("asking %s about its messages: %w", l.backend.Name, err)
+		} else if what != "" {
+			p.run.locked(func() { p.owed = what })
+			return what, p.shortenWait(l)
+		}
+	}
+	return "", nil
+}
+
+// skipDelay calls [op.Delayer.SkipDelay] if the broker of c can delay messages.
+func skipDelay(c op.Consumer) (string, error) {
+	if delayer, ok := c.(op.Delayer); ok {
+		return delayer.SkipDelay()
+	}
+	return "", nil
 }
 
 // waitAfterFailure returns for how long to watch a process whose handling of w has ended with err,

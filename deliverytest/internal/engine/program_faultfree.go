@@ -170,6 +170,7 @@ func (prog *program) deliverOnce() (ff faultFreeRun, err error) {
 	}
 	prog.locked(func() { ff.output = maps.Clone(prog.trace.Printed) })
 	for _, l := range prog.current.linksTo(isBroker) {
+		ff.brokers = append(ff.brokers, l.backend)
 		if s, ok := l.Client.(op.Subscriber); ok && len(s.UnusedSubscriptions()) > 0 {
 			ff.unusedSubscriptions = "the test sends nothing to these, which the program also reads: " +
 				strings.Join(s.UnusedSubscriptions(), ", ")

@@ -241,7 +241,7 @@ func (p *Process) startCommand(cmd *exec.Cmd, network *sandbox.Network, port int
 		return errEnded
 	}
 	for _, l := range p.links {
-		if isBroker(l) && len(p.commands) == 0 {
+		if l.consumer != nil && len(p.commands) == 0 {
 			// No command runs yet, so all connections to the broker are the test's own.
 			l.testConns = l.Usage().Total
 		}

@@ -49,15 +49,22 @@ type link struct {
 	// server is the database, broker or stubbed HTTP API to which the link's proxy forwards.
 	server op.Server
 	// consumer tells which messages the process has not acknowledged. It is nil unless the server
-	// is a broker.
+	// can be a broker.
 	consumer op.Consumer
+	// wasBroker is true if the program has used this kind of server as a broker in the fault-free run.
+	wasBroker bool
 	// testConns is the number of connections to a broker that the test itself has made in its Start
 	// function, before the program was launched. It is 0 for other servers.
 	testConns int
 }
 
-// isBroker reports whether l leads to a message broker.
-func isBroker(l *link) bool { return l.consumer != nil }
+// isBroker reports whether l leads to a server that the service uses as a message broker.
+func isBroker(l *link) bool {
+	if optional, ok := l.Client.(op.OptionalBroker); ok {
+		return l.wasBroker || optional.IsBroker()
+	}
+	return l.consumer != nil
+}
 
 // isStore reports whether l leads to a store, which is a server whose data is a part of the final
 // state, such as a database.
@@ -130,6 +137,7 @@ func (p *Process) link(backend *op.Backend) (_ *link, err error) {
 	}
 	l.Link = op.NewLink(listener, l.server, gate{p, backend.Name})
 	l.consumer, _ = l.Client.(op.Consumer)
+	l.wasBroker = slices.Contains(r.faultFree.brokers, backend)
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	p.links = append(p.links, l)

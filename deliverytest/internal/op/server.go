@@ -198,6 +198,22 @@ type Consumer interface {
 	Leave()
 }
 
+// An OptionalBroker is the [Consumer] of a server that only some services use as a broker, such as
+// Redis. For any other service, the engine treats the client as if it were no Consumer.
+type OptionalBroker interface {
+	// IsBroker reports whether the server has been used as a broker in this run. It must not block,
+	// because the caller holds the engine's lock.
+	IsBroker() bool
+}
+
+// A Delayer is a [Consumer] whose broker can keep a message until a later time, such as a task that
+// is scheduled for tomorrow. [Consumer.Unacknowledged] leaves such a message out.
+type Delayer interface {
+	// SkipDelay is called when the process has nothing else to do. It makes the next delayed message
+	// due, and then returns what [Consumer.Unacknowledged] would return.
+	SkipDelay() (string, error)
+}
+
 // A Subscriber is a [Consumer] that can list the subscriptions which a test has not exercised.
 type Subscriber interface {
 	// UnusedSubscriptions returns the sorted names of the topics or queues that the process
