@@ -28,6 +28,12 @@ type client struct {
 	// seedDB is the number of the database in which [Seed] creates the test's initial keys. A
 	// SELECT that is passed to Seed changes it.
 	seedDB atomic.Int64
+
+	// worker holds what the process does as a worker of asynq. It is guarded by server.mu.
+	worker worker
+
+	// hasLeft is true once the process has ended. It is guarded by server.mu.
+	hasLeft bool
 }
 
 var _ op.Locker = (*client)(nil)

@@ -57,14 +57,22 @@
 // lock also runs with the fault "expired lock". The test assumes that any script which releases a
 // lock checks the lock's owner.
 //
+// # Tasks of asynq
+//
+// The library asynq, in the versions 0.24.0 to 0.26.0, needs only [Addr]. An enqueue is a publish
+// whose topic is the task's type, and [TaskSender] sends the test's tasks to a worker. An archived
+// task is a dead letter. The keys of asynq are no part of the final state.
+//
+// A retry or a scheduled task runs as soon as the service has nothing else to do. If no worker of
+// the service reads a task's queue, the test assumes that another service finishes the task at once.
+//
 // # Limits
 //
 // WAIT succeeds without any effect. The cluster client of go-redis sees a cluster with one node.
 // PUBLISH counts as a publish.
 //
-// Sentinel is not supported. Nor is using Redis as a broker, which includes blocking reads,
-// consumers of streams, subscriptions and asynq. A client that uses these features ends the test
-// with an error.
+// Sentinel is not supported. Nor are blocking reads, consumers of streams, subscriptions, and
+// asynq's groups of tasks. A client that uses these features ends the test with an error.
 package redistest
 
 import (

@@ -130,15 +130,24 @@ func (c cmd) describe(form func(key) string) string {
 // otherwise the first seven digits of the script's SHA-1 checksum.
 func (c cmd) script() string {
 	const digits = 7
-	switch given := c.words[1]; {
-	case strings.HasPrefix(c.verb, "FCALL"):
-		return given
-	case strings.HasPrefix(c.verb, "EVALSHA"):
-		return strings.ToLower(given[:min(digits, len(given))])
-	default:
-		sum := sha1.Sum([]byte(given))
-		return hex.EncodeToString(sum[:])[:digits]
+	if strings.HasPrefix(c.verb, "FCALL") {
+		return c.words[1]
 	}
+	sum := c.checksum()
+	return sum[:min(digits, len(sum))]
+}
+
+// checksum returns the SHA-1 checksum of the script that c runs with EVAL or EVALSHA. It returns ""
+// for any other command.
+func (c cmd) checksum() string {
+	switch {
+	case len(c.words) < 2, !strings.HasPrefix(c.verb, "EVAL"):
+		return ""
+	case strings.HasPrefix(c.verb, "EVALSHA"):
+		return strings.ToLower(c.words[1])
+	}
+	sum := sha1.Sum([]byte(c.words[1]))
+	return hex.EncodeToString(sum[:])
 }
 
 // response summarizes the server's reply to r for the test engine: whether r has failed, and how

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
@@ -24,6 +25,9 @@ type server struct {
 	// stop ends the server process. Only its first call has an effect.
 	stop func() error
 
+	// isBroker is true once the test or the service has used the server as a broker.
+	isBroker atomic.Bool
+
 	// mu guards the fields below. It is also held while a request runs, so that the keyspace
 	// notifications which follow belong to that request. It is never held during a call to the test
 	// engine, which may block.
@@ -35,6 +39,12 @@ type server struct {
 
 	// keyspace is the proxy's record of each key's last value, from which the final state is made.
 	keyspace
+
+	// tasks is the proxy's record of the queues of asynq.
+	tasks taskRecord
+
+	// changed is closed and replaced whenever a waiting consumer may have got something to do.
+	changed chan struct{}
 
 	// flags caches the flags that COMMAND INFO reports for each verb, such as "write" or
 	// "readonly".
@@ -73,6 +83,8 @@ func start() (*server, error) {
 		return nil, errors.Join(err, d.stop())
 	}
 	s := &server{daemon: d, admin: admin, keyspace: newKeyspace(), flags: map[string][]string{}}
+	s.tasks = newTaskRecord()
+	s.changed = make(chan struct{})
 	s.stop = sync.OnceValue(func() error {
 		admin.close()
 		return d.stop()
@@ -181,7 +193,7 @@ func (s *server) Expire(within time.Duration) error {
 			keys = append(keys, k)
 		}
 	}
-	return s.expire(keys, now)
+	return errors.Join(s.expire(keys, now), s.expireTasks(now, within))
 }
 
 // expire lets the given keys expire at the time now. The caller must hold s.mu.
@@ -224,6 +236,20 @@ func (s *server) doIn(db int, words ...string) (value, error) {
 		return value{}, err
 	}
 	return s.admin.do(words...)
+}
+
+// doUnrecorded runs commands in the database db on the test's own connection, and returns their
+// replies. What they change is no part of the final state. The caller must hold s.mu.
+func (s *server) doUnrecorded(db int, commands ...[]string) ([]value, error) {
+	replies, err := s.admin.exchange(slices.Concat([][]string{selecting(db)}, commands, [][]string{{"PING"}})...)
+	if err != nil {
+		return nil, err
+	}
+	s.admin.takePushes()
+	if i := slices.IndexFunc(replies, value.isFailure); i >= 0 {
+		return nil, errors.New(replies[i].text)
+	}
+	return replies[1 : len(replies)-1], nil
 }
 
 // selecting returns the SELECT command for the database db.

@@ -8,7 +8,6 @@ import (
 	"io"
 	"net"
 	"strings"
-	"time"
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
@@ -60,8 +59,8 @@ type transaction struct {
 	db int
 }
 
-// IsBlocked implements [op.Session]. It always returns false, because the proxy supports no Redis
-// command that waits for another client.
+// IsBlocked implements [op.Session]. It always returns false, because no Redis command waits for a
+// lock.
 func (*session) IsBlocked() (bool, error) { return false, nil }
 
 // errOver ends a session in a normal way, as when the client hangs up or a fault closes the
@@ -181,6 +180,9 @@ func (s *session) handle(words []string) error {
 		db = s.tx.db
 	}
 	c, err := s.parse(words, db, s.addr)
+	if s.tx != nil && c.role == tasking {
+		c = c.refused("the service uses the keys of asynq in a transaction, which is not supported")
+	}
 	switch {
 	case err != nil:
 		return err
@@ -206,7 +208,10 @@ func (s *session) handle(words []string) error {
 		s.reply(value{kind: failure, text: "NOSCRIPT No matching script. Please use EVAL."})
 		return err
 	}
-	_, err = s.perform(request{commands: []cmd{c}, db: db, isWatching: s.isWatching})
+	if c.role == tasking {
+		return s.handleAsynq(c)
+	}
+	_, err = s.perform(s.actionFor(request{commands: []cmd{c}, db: db, isWatching: s.isWatching}))
 	return err
 }
 
@@ -248,86 +253,11 @@ func (s *session) forward(c cmd) error {
 // the transaction.
 func (s *session) commit() error {
 	tx := s.tx
-	reply, err := s.perform(request{commands: tx.commands, db: tx.db, isTx: true, isWatching: s.isWatching})
+	reply, err := s.perform(s.actionFor(request{commands: tx.commands, db: tx.db, isTx: true, isWatching: s.isWatching}))
 	s.tx = nil
 	s.isWatching = false
 	if len(reply.items) > 0 {
 		s.db = tx.db
 	}
 	return err
-}
-
-// perform runs r on the server, and injects any fault that the test engine chooses for the request
-// or for its response. It returns the reply, which the client has been sent unless there is an
-// error.
-func (s *session) perform(r request) (reply value, err error) {
-	name, verdict, after := s.askGate(r)
-	response := op.Response{HasFailed: true}
-	switch verdict {
-	case op.Cut:
-		return reply, errOver
-	case op.Down:
-		after(response)
-		op.Reset(s.socket)
-		return reply, errOver
-	case op.Fail:
-		if reply = (value{kind: failure, text: "ERR " + op.InjectedFailure}); r.isTx {
-			reply.text = "EXECABORT Transaction discarded because of: " + op.InjectedFailure
-			_, err = s.backend.do("DISCARD")
-		}
-	case op.Pass:
-		var changed int
-		if reply, changed, err = s.run(s.backend, r); err == nil {
-			response = r.response(reply, changed)
-		}
-	default:
-		op.RefuseVerdict(s.gate, verdict, name)
-		after(response)
-		return reply, errOver
-	}
-	verdict = after(response)
-	if err != nil {
-		return reply, err
-	}
-	switch verdict {
-	case op.Pass:
-		s.reply(reply)
-		return reply, nil
-	case op.Fail:
-		op.Reset(s.socket)
-	case op.Cut:
-	default:
-		op.RefuseVerdict(s.gate, verdict, name)
-	}
-	return reply, errOver
-}
-
-// shortestTimeout is a lower bound for the default time that Redis client libraries wait for a
-// reply. If the test engine pauses a request for longer than shortestTimeout and the client hangs
-// up meanwhile, the client is assumed to have timed out.
-const shortestTimeout = time.Second
-
-// askGate asks the test engine whether to inject a fault into r. It returns the name of r, such as
-// "SET lock:*", the engine's decision, and the function that reports the response to the engine.
-//
-// If the client has timed out and hung up while the engine paused r, askGate returns [op.Down] in
-// place of [op.Pass], so that r does not run and the connection is reset. The client retries the
-// request, and the length of a pause must not decide whether the request runs twice.
-func (s *session) askGate(r request) (op.Name, op.Verdict, op.After) {
-	if r.role() == housekeeping {
-		return op.Name{}, op.Pass, op.Unchanged
-	}
-	described := r.operation(s.naming.Load())
-	asked := time.Now()
-	described.Session = s
-	described.Lock, described.Unlocks = s.lockOf(r)
-	verdict, after := s.gate.Before(described)
-	select {
-	case <-s.hungUp:
-		if verdict == op.Pass && time.Since(asked) > shortestTimeout {
-			return described.Name, op.Down, after
-		}
-	default:
-	}
-	return described.Name, verdict, after
 }

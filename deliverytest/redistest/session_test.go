@@ -152,7 +152,7 @@ func TestUnsupported(t *testing.T) {
 	s := newServer(t)
 	for command, want := range map[string]string{
 		"blpop jobs 0": "as a broker (BLPOP)", "XREADGROUP GROUP g c STREAMS s >": "as a broker (XREADGROUP)", "SUBSCRIBE news": "as a broker (SUBSCRIBE)",
-		"EVAL return(1) 1 asynq:{default}:t:1": "as a broker (asynq)", "SENTINEL masters": "as a Sentinel",
+		"EVAL return(1) 1 asynq:{default}:t:1": "versions of asynq are 0.24.0 to", "SENTINEL masters": "as a Sentinel",
 	} {
 		p := newProcess(t, s, nil)
 		p.expect(command, "ERR")

@@ -29,6 +29,9 @@ const (
 	// publish is the role of PUBLISH and SPUBLISH, which send a message.
 	publish
 
+	// tasking is the role of a command of the library asynq.
+	tasking
+
 	// unsupported is the role of a command that ends the run with an error, such as BLPOP.
 	unsupported
 )
@@ -72,7 +75,7 @@ var (
 )
 
 // asBroker is the format of the error message for a service that uses Redis as a message broker.
-// The argument names the command or library.
+// The argument names the command.
 const asBroker = "the service uses Redis as a broker (%s), which is not supported. " +
 	"Test its handler in process, and replace its publisher by a fake that calls Process.Publish"
 
@@ -82,12 +85,10 @@ func (s *server) parse(words []string, db int, addr *net.TCPAddr) (c cmd, err er
 	c = cmd{words: words, verb: strings.ToUpper(words[0]), db: db}
 	switch other := substitute(words, addr); {
 	case slices.Contains(brokerVerbs, c.verb):
-		c.role = unsupported
-		c.whyUnsupported = fmt.Sprintf(asBroker, c.verb)
+		c = c.refused(fmt.Sprintf(asBroker, c.verb))
 	case c.verb == "SENTINEL":
-		c.role = unsupported
-		c.whyUnsupported = "a client uses Redis as a Sentinel, which is not supported. " +
-			"Give it redistest.Addr as the address of a single server"
+		c = c.refused("a client uses Redis as a Sentinel, which is not supported. " +
+			"Give it redistest.Addr as the address of a single server")
 	case other != nil:
 		c.words = other
 	case c.verb == "CLIENT", c.verb == "CONFIG":
@@ -102,11 +103,17 @@ func (s *server) parse(words []string, db int, addr *net.TCPAddr) (c cmd, err er
 		defer s.mu.Unlock()
 		err = s.lookUp(&c)
 	}
-	if slices.ContainsFunc(c.keys, func(k key) bool { return strings.HasPrefix(k.name, "asynq:") }) {
-		c.role = unsupported
-		c.whyUnsupported = fmt.Sprintf(asBroker, "asynq")
+	if c.isOfAsynq() {
+		c = c.asAsynq()
 	}
 	return c, err
+}
+
+// refused returns c as an unsupported command, with the given error message.
+func (c cmd) refused(why string) cmd {
+	c.role = unsupported
+	c.whyUnsupported = why
+	return c
 }
 
 // lookUp asks the server for the flags and the keys of the command c, and sets c.role and c.keys.

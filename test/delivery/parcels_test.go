@@ -41,6 +41,7 @@ var commonVariants = []parcelsVariant{
 func parcelsBrokers() []parcelsBroker {
 	return []parcelsBroker{
 		parcelsOnNATS,
+		parcelsOnAsynq,
 	}
 }
 

@@ -1,0 +1,45 @@
+// Command asynq runs the service parcels as a worker of asynq. Another service works on its notices.
+package main
+
+import (
+	"context"
+	"errors"
+	"log"
+	"time"
+
+	"github.com/hibiken/asynq"
+
+	"github.com/deliverylint/deliverylint/test/delivery/parcels"
+)
+
+func main() {
+	redis := asynq.RedisClientOpt{Addr: parcels.Address, DB: 2}
+	client := asynq.NewClient(redis)
+	handle := parcels.Handler(func(id string, body []byte) error {
+		_, err := client.Enqueue(asynq.NewTask("notices", body), append(options(), asynq.TaskID(id))...)
+		if errors.Is(err, asynq.ErrTaskIDConflict) && parcels.Variant != "fails-on-conflict" {
+			return nil
+		}
+		return err
+	})
+	mux := asynq.NewServeMux()
+	mux.HandleFunc("scans", func(_ context.Context, t *asynq.Task) error { return handle(t.Payload()) })
+	server := asynq.NewServer(redis, asynq.Config{Queues: map[string]int{"default": 2, "low": 1}, LogLevel: asynq.WarnLevel})
+	if err := server.Start(mux); err != nil {
+		log.Fatal(err)
+	}
+	<-parcels.Running.Done()
+	server.Shutdown()
+}
+
+// options returns the options of a notice.
+func options() []asynq.Option {
+	foreign := asynq.Queue("mail")
+	switch parcels.Variant {
+	case "retains", "fails-on-conflict":
+		return []asynq.Option{foreign, asynq.Retention(24 * time.Hour)}
+	case "retains-briefly":
+		return []asynq.Option{foreign, asynq.Retention(10 * time.Minute)}
+	}
+	return []asynq.Option{foreign}
+}

@@ -1,0 +1,27 @@
+package delivery
+
+import (
+	"testing"
+
+	"github.com/deliverylint/deliverylint/deliverytest"
+	"github.com/deliverylint/deliverylint/deliverytest/redistest"
+)
+
+var parcelsOnAsynq = parcelsBroker{
+	name: "asynq",
+	test: func(variant string) func(*testing.T) {
+		s := parcelsService("asynq", variant, redistest.Addr, redistest.TaskSender)
+		switch variant {
+		case "retains", "retains-nothing", "retains-briefly", "fails-on-conflict":
+			// These variants count on the task's ID to drop the copies of a notice, so no copy is accepted.
+			s = deliverytest.Service[redistest.Task]{Setup: s.Setup, Start: s.Start}
+		}
+		return testParcels(s, func(body string) redistest.Task { return redistest.Task{Type: "scans", Body: body} })
+	},
+	own: []parcelsVariant{
+		{"retains", unlessLong("^message_1$/duplicate|answer"), ""},
+		{"retains-nothing", "^message_1$/^duplicate$", `copies of notices`},
+		{"retains-briefly", "^message_1$/delayed_duplicate", `copies of notices`},
+		{"fails-on-conflict", "^message_1$/^duplicate$", `gets ErrTaskIDConflict.*archives the task`},
+	},
+}
