@@ -14,13 +14,22 @@ import (
 
 func TestProxy(t *testing.T) {
 	needServer(t)
-	last := func(addr, commands string) (value, error) {
+	for _, commands := range []string{"RPUSH n 1", "MULTI; RPUSH n 1; EXEC", "EVAL redis.call('RPUSH','n',1) 0"} {
+		if err := optest.TestProxy(backend, probe(commandsOf(commands), "LLEN n")); err != nil {
+			t.Errorf("%s: %v", commands, err)
+		}
+	}
+}
+
+// probe returns the probe that sends the commands in write, and counts their effects with the command count.
+func probe(write [][]string, count string) optest.Probe {
+	last := func(addr string, commands [][]string) (value, error) {
 		c, err := dial("tcp", addr)
 		if err != nil {
 			return value{}, err
 		}
 		defer c.close()
-		replies, err := c.exchange(commandsOf(commands)...)
+		replies, err := c.exchange(commands...)
 		if err != nil {
 			return value{}, err
 		}
@@ -30,25 +39,20 @@ func TestProxy(t *testing.T) {
 		}
 		return reply, err
 	}
-	for _, commands := range []string{"RPUSH n 1", "MULTI; RPUSH n 1; EXEC", "EVAL redis.call('RPUSH','n',1) 0"} {
-		err := optest.TestProxy(backend, optest.Probe{
-			Write: func(_ op.Client, addr string) error {
-				_, err := last(addr, commands)
-				return err
-			},
-			Count: func(_ op.Client, addr string) (int, error) {
-				reply, err := last(addr, "LLEN n")
-				if err != nil {
-					return 0, err
-				}
-				return strconv.Atoi(reply.text)
-			},
-			Supports: []op.Verdict{op.Down},
-			Errors:   map[op.Verdict]string{op.Fail: op.InjectedFailure},
-		})
-		if err != nil {
-			t.Errorf("%s: %v", commands, err)
-		}
+	return optest.Probe{
+		Write: func(_ op.Client, addr string) error {
+			_, err := last(addr, write)
+			return err
+		},
+		Count: func(_ op.Client, addr string) (int, error) {
+			reply, err := last(addr, commandsOf(count))
+			if err != nil {
+				return 0, err
+			}
+			return strconv.Atoi(reply.text)
+		},
+		Supports: []op.Verdict{op.Down},
+		Errors:   map[op.Verdict]string{op.Fail: op.InjectedFailure},
 	}
 }
 
@@ -152,7 +156,9 @@ func TestUnsupported(t *testing.T) {
 	s := newServer(t)
 	for command, want := range map[string]string{
 		"blpop jobs 0": "as a broker (BLPOP)", "XREADGROUP GROUP g c STREAMS s >": "as a broker (XREADGROUP)", "SUBSCRIBE news": "as a broker (SUBSCRIBE)",
-		"EVAL return(1) 1 asynq:{default}:t:1": "versions of asynq are 0.24.0 to", "SENTINEL masters": "as a Sentinel",
+		"EVALSHA 074af2c5a4623800684c1b0e4e328c2500f06815 1 asynq:{default}:t:1": "groups of tasks",
+		"EVALSHA 2fb646810e3433bbe85fba1a6b407eb3eced7b63 1 asynq:{default}:t:1": "only DeleteTask",
+		"EVAL return(1) 1 asynq:{default}:t:1":                                   "versions of asynq are 0.24.0 to", "SENTINEL masters": "as a Sentinel",
 	} {
 		p := newProcess(t, s, nil)
 		p.expect(command, "ERR")

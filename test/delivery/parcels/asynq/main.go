@@ -1,4 +1,4 @@
-// Command asynq runs the service parcels as a worker of asynq. Another service works on its notices.
+// Command asynq runs the service parcels as a worker of asynq.
 package main
 
 import (
@@ -23,7 +23,22 @@ func main() {
 		return err
 	})
 	mux := asynq.NewServeMux()
-	mux.HandleFunc("scans", func(_ context.Context, t *asynq.Task) error { return handle(t.Payload()) })
+	mux.HandleFunc("scans", func(_ context.Context, t *asynq.Task) error {
+		err := handle(t.Payload())
+		if err != nil && parcels.Variant == "skips-retry" {
+			return errors.Join(err, asynq.SkipRetry)
+		}
+		return err
+	})
+	// Only the variants that put notices into the default queue work on them.
+	mux.HandleFunc("notices", func(_ context.Context, t *asynq.Task) error {
+		next := asynq.NewTask("mails", t.Payload(), asynq.Queue("mail"))
+		if parcels.Variant == "reminds-forever" {
+			next = asynq.NewTask("notices", t.Payload(), asynq.ProcessIn(time.Hour))
+		}
+		_, err := client.Enqueue(next)
+		return err
+	})
 	server := asynq.NewServer(redis, asynq.Config{Queues: map[string]int{"default": 2, "low": 1}, LogLevel: asynq.WarnLevel})
 	if err := server.Start(mux); err != nil {
 		log.Fatal(err)
@@ -40,6 +55,8 @@ func options() []asynq.Option {
 		return []asynq.Option{foreign, asynq.Retention(24 * time.Hour)}
 	case "retains-briefly":
 		return []asynq.Option{foreign, asynq.Retention(10 * time.Minute)}
+	case "mails-later", "reminds-forever":
+		return []asynq.Option{asynq.ProcessIn(24 * time.Hour)}
 	}
 	return []asynq.Option{foreign}
 }
