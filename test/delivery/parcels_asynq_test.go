@@ -3,7 +3,6 @@ package delivery
 import (
 	"testing"
 
-	"github.com/deliverylint/deliverylint/deliverytest"
 	"github.com/deliverylint/deliverylint/deliverytest/redistest"
 )
 
@@ -11,12 +10,13 @@ var parcelsOnAsynq = parcelsBroker{
 	name: "asynq",
 	test: func(variant string) func(*testing.T) {
 		s := parcelsService("asynq", variant, redistest.Addr, redistest.TaskSender)
+		task := func(body string) redistest.Task { return redistest.Task{Type: "scans", Body: body} }
 		switch variant {
 		case "retains", "retains-nothing", "retains-briefly", "fails-on-conflict":
 			// These variants count on the task's ID to drop the copies of a notice, so no copy is accepted.
-			s = deliverytest.Service[redistest.Task]{Setup: s.Setup, Start: s.Start}
+			return func(t *testing.T) { s.Messages(t, task(`{"id": "s1", "parcel": "p1", "number": 1, "place": "depot"}`)) }
 		}
-		return testParcels(s, func(body string) redistest.Task { return redistest.Task{Type: "scans", Body: body} })
+		return testParcels(variant, s, task)
 	},
 	own: []parcelsVariant{
 		{"retains", unlessLong("^message_1$/duplicate|answer"), ""},

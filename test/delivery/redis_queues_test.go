@@ -17,7 +17,10 @@ import (
 func TestQueuesInRedis(t *testing.T) {
 	t.Parallel()
 	_, postgres := server(t)
-	runCases(t, redisQueueCases(), isLong, postgres, moduleSetting(t))
+	env := []string{postgres, moduleSetting(t)}
+	// The cases start together. With an empty build cache, each would compile all packages.
+	child{name: "asynq right", only: "recorded", dir: t.TempDir(), env: append(env, record)}.expect(t, "")
+	runCases(t, redisQueueCases(), isLong, env...)
 }
 
 func redisQueueCases() []testCase { return asynqCases() }
@@ -27,7 +30,7 @@ func asynqCases() []testCase {
 		s := parcelsService("asynq", variant, redistest.Addr, redistest.TaskSender)
 		s.StopAt = stopAt
 		task.Type = "scans"
-		return testParcels(s, func(body string) redistest.Task {
+		return testParcels(variant, s, func(body string) redistest.Task {
 			task.Body = body
 			return task
 		})
