@@ -18,6 +18,8 @@ var (
 	_ op.OptionalBroker    = (*client)(nil)
 	_ op.Delayer           = (*client)(nil)
 	_ op.SelfConsumer      = (*client)(nil)
+	_ op.Subscriber        = (*client)(nil)
+	_ op.Diagnoser         = (*server)(nil)
 	_ op.DeadLetterCounter = (*server)(nil)
 )
 
@@ -84,12 +86,15 @@ func (c *client) IsBroker() bool { return c.isBroker.Load() }
 func (c *client) IsSubscribed() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return len(c.worker.queues) > 0
+	return len(c.worker.queues) > 0 || len(c.reader.groups) > 0
 }
 
 func (c *client) Unacknowledged() (string, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	if what, err := c.unfinishedEntry(); what != "" || err != nil {
+		return what, err
+	}
 	return c.unfinishedTask()
 }
 
@@ -102,8 +107,13 @@ func (c *client) SkipDelay() (string, error) {
 	return c.forwardNextTask()
 }
 
-// Expire implements [op.Consumer]. It leaves tasks alone, since a living worker extends its leases.
-func (c *client) Expire() {}
+// Expire implements [op.Consumer]. It ages the pending entries of streams, but leaves tasks alone, since a
+// living worker extends its leases. It ignores an error of the server, as [client.Leave] does.
+func (c *client) Expire() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.ageEntries()
+}
 
 // Leave implements [op.Consumer]. It ignores an error of the server, which the next call of
 // [client.Unacknowledged] meets too.
@@ -114,6 +124,7 @@ func (c *client) Leave() {
 		return
 	}
 	c.endLeases()
+	c.ageEntries()
 	c.hasLeft = true
 	c.wake()
 }
@@ -126,7 +137,49 @@ func (c *client) OwnTopics() (topics []string) {
 			topics = append(topics, t.typeName)
 		}
 	}
+	for _, g := range c.groups {
+		for _, r := range c.streamAt(g.stream).routings {
+			if r.isOwn {
+				topics = append(topics, g.stream.name)
+			}
+		}
+	}
 	return topics
+}
+
+func (c *client) UnusedSubscriptions() (names []string) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	isUsed := map[queue]bool{}
+	for at := range c.tasks.byKey {
+		isUsed[at.queue] = true
+	}
+	for _, q := range c.worker.queues {
+		if !isUsed[q] {
+			names = append(names, q.name)
+		}
+	}
+	for _, g := range c.reader.groups {
+		if len(c.streamAt(g.stream).routings) == 0 {
+			names = append(names, g.stream.name)
+		}
+	}
+	slices.Sort(names)
+	return slices.DeleteFunc(slices.Compact(names), op.IsForFailures)
+}
+
+// WhyStuck implements [op.Diagnoser]. It explains a pending entry that nobody has taken over.
+func (s *server) WhyStuck() string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, g := range s.groups {
+		// An error is ignored, because the hint is for a run that has already failed.
+		if pending, _, _ := s.describe(g); slices.ContainsFunc(pending, pendingEntry.isOrphan) {
+			return "Redis never delivers a pending entry again by itself. A consumer must claim it with XAUTOCLAIM " +
+				"or XCLAIM, or keep its name and read from the ID 0 as it starts"
+		}
+	}
+	return ""
 }
 
 func (s *server) DeadLetters() (int, error) {

@@ -32,6 +32,9 @@ type client struct {
 	// worker holds what the process does as a worker of asynq. It is guarded by server.mu.
 	worker worker
 
+	// reader holds what the process does as a consumer of streams. It is guarded by server.mu.
+	reader streamReader
+
 	// hasLeft is true once the process has ended. It is guarded by server.mu.
 	hasLeft bool
 }
@@ -112,6 +115,10 @@ func (c *client) seed(words []string) error {
 		return err
 	case command.role == unsupported:
 		return errors.New(command.whyUnsupported)
+	case command.role == produce, command.role == manage:
+		c.mu.Lock()
+		c.streamAt(command.group.stream).isSeeded = true
+		c.mu.Unlock()
 	case command.role != write && command.verb != "SELECT" && command.verb != "FUNCTION":
 		return fmt.Errorf("%q is not a command that writes keys. Pass each word as an argument of its own", command.verb)
 	}

@@ -118,6 +118,9 @@ type effect struct {
 	// does.
 	assigned map[key]bool
 
+	// appends counts the entries that the request has added to streams.
+	appends int
+
 	// messages holds the messages that the request has published.
 	messages []message
 }
@@ -153,6 +156,9 @@ func effectOf(pushes []value) effect {
 			k := key{db, parts[3]}
 			e.changed[k] = true
 			e.assigned[k] = e.assigned[k] || event[2] == "set"
+			if event[2] == "xadd" {
+				e.appends++
+			}
 		}
 	}
 	return e

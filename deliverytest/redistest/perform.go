@@ -25,15 +25,21 @@ type action struct {
 // actionFor returns the action that runs r.
 func (s *session) actionFor(r request) action {
 	a := action{isTx: r.isTx}
-	if r.role() != housekeeping {
+	isOperation := r.role().usesData()
+	if isOperation {
 		o := r.operation(s.naming.Load())
 		o.Session = s
 		o.Lock, o.Unlocks = s.lockOf(r)
 		a.operations = append(a.operations, o)
 	}
+	a.operations = append(a.operations, s.streamOperations(r)...)
 	a.run = func() (value, []op.Response, error) {
 		reply, changed, err := s.run(s.backend, r)
-		return reply, []op.Response{r.response(reply, changed)}, err
+		var responses []op.Response
+		if isOperation {
+			responses = append(responses, r.response(reply, changed))
+		}
+		return reply, append(responses, r.streamResponses(reply)...), err
 	}
 	return a
 }

@@ -66,13 +66,19 @@
 // A retry or a scheduled task runs as soon as the service has nothing else to do. If no worker of
 // the service reads a task's queue, the test assumes that another service finishes the task at once.
 //
+// # Streams
+//
+// A stream is a key like any other, unless the test calls [Streams] or [EntrySender]. Then XADD is a
+// publish, XACK is an acknowledgement, and consumer groups work. The entries of a crashed consumer stay
+// pending. The test only adds an hour to their idle time, so the service must claim or reread them.
+//
 // # Limits
 //
 // WAIT succeeds without any effect. The cluster client of go-redis sees a cluster with one node.
 // PUBLISH counts as a publish.
 //
-// Sentinel is not supported. Nor are blocking reads, consumers of streams, subscriptions, and
-// asynq's groups of tasks. A client that uses these features ends the test with an error.
+// Sentinel is not supported. Nor are blocking reads of lists and sorted sets, subscriptions, XREAD,
+// XACKDEL, and asynq's groups of tasks. A client that uses these features ends the test with an error.
 package redistest
 
 import (

@@ -32,8 +32,16 @@ type request struct {
 }
 
 // has reports whether any command of r has the given role, such as query or write.
-func (r request) has(role role) bool {
-	return slices.ContainsFunc(r.commands, func(c cmd) bool { return c.role == role })
+func (r request) has(role role) bool { return r.count(role) > 0 }
+
+// count returns the number of commands of r that have the given role.
+func (r request) count(role role) (n int) {
+	for _, c := range r.commands {
+		if c.role == role {
+			n++
+		}
+	}
+	return n
 }
 
 // role reports whether r as a whole reads, writes, publishes, or touches no data. A transaction
@@ -66,6 +74,15 @@ func (r request) keys() (keys []key) {
 	return keys
 }
 
+// replyTo returns the part of the server's reply to r that is for the command with the index i. For an
+// aborted transaction, that is the whole reply.
+func (r request) replyTo(i int, reply value) value {
+	if r.isTx && i < len(reply.items) {
+		return reply.items[i]
+	}
+	return reply
+}
+
 // takes reports whether r tries to take the key k as a lock, with SETNX or SET NX.
 func (r request) takes(k key) bool {
 	return slices.ContainsFunc(r.commands, func(c cmd) bool { return c.takesKey() && c.keys[0] == k })
@@ -81,7 +98,7 @@ func (r request) operation(n *naming) op.Operation {
 	}
 	var texts, shapes []string
 	for _, c := range r.commands {
-		if c.role != housekeeping {
+		if c.role.usesData() {
 			texts = append(texts, c.describe(func(k key) string { return state.TextOf([]byte(k.name)) }))
 			shapes = append(shapes, c.describe(n.keyPattern))
 		}

@@ -2,6 +2,7 @@ package redistest
 
 import (
 	"maps"
+	"slices"
 	"time"
 )
 
@@ -13,10 +14,12 @@ func (c *client) run(through *conn, r request) (reply value, changed int, err er
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if r.role() != write {
-		if reply, err = through.ask(r.trigger()...); err == nil && r.role() == publish {
-			// Discard the copy of the published message that the test's own connection has
-			// received, because the test engine records a PUBLISH itself.
+		reply, err = through.ask(r.trigger()...)
+		if err == nil && (r.role() == publish || slices.ContainsFunc(r.commands, cmd.isForStream)) {
+			// Discard what the test's own connection has been told about the message, because the
+			// test engine records a publish itself.
 			_, err = c.takeEffect()
+			c.recordStreams(r, reply)
 		}
 		c.markUsed(r.keys(), read)
 		return reply, 0, err
@@ -28,6 +31,14 @@ func (c *client) run(through *conn, r request) (reply value, changed int, err er
 	did, err := c.takeEffect()
 	if err != nil {
 		return reply, 0, err
+	}
+	c.recordStreams(r, reply)
+	if c.hasStreams.Load() && did.appends > r.count(produce) {
+		return reply, 0, errStreamInScript
+	}
+	for k := range c.streams {
+		delete(did.changed, k)
+		delete(contents, k)
 	}
 	var unread []key
 	for k := range did.changed {

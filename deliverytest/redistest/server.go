@@ -3,6 +3,7 @@ package redistest
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"net"
 	"slices"
 	"strconv"
@@ -28,6 +29,9 @@ type server struct {
 	// isBroker is true once the test or the service has used the server as a broker.
 	isBroker atomic.Bool
 
+	// hasStreams is true if the test has made the server's streams topics; see [Streams].
+	hasStreams atomic.Bool
+
 	// mu guards the fields below. It is also held while a request runs, so that the keyspace
 	// notifications which follow belong to that request. It is never held during a call to the test
 	// engine, which may block.
@@ -42,6 +46,12 @@ type server struct {
 
 	// tasks is the proxy's record of the queues of asynq.
 	tasks taskRecord
+
+	// streams holds the proxy's record of each stream that is a topic.
+	streams map[key]*stream
+
+	// groups lists the consumer groups in which any process has read.
+	groups []group
 
 	// changed is closed and replaced whenever a waiting consumer may have got something to do.
 	changed chan struct{}
@@ -84,6 +94,7 @@ func start() (*server, error) {
 	}
 	s := &server{daemon: d, admin: admin, keyspace: newKeyspace(), flags: map[string][]string{}}
 	s.tasks = newTaskRecord()
+	s.streams = map[key]*stream{}
 	s.changed = make(chan struct{})
 	s.stop = sync.OnceValue(func() error {
 		admin.close()
@@ -118,7 +129,13 @@ func (s *server) Freeze() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.frozen = time.Now()
-	for k, e := range s.entries {
+	kept := maps.Clone(s.entries)
+	for k, st := range s.streams {
+		if st.isSeeded {
+			kept[k] = entry{}
+		}
+	}
+	for k, e := range kept {
 		dump, err := s.doIn(k.db, "DUMP", k.name)
 		if err != nil {
 			return fmt.Errorf("reading the first keys of Redis: %w", err)

@@ -72,6 +72,8 @@ func (c *client) Serve(_ context.Context, socket net.Conn) {
 	const cannot = "the proxy for Redis cannot serve a client: "
 	switch err := s.serve(); {
 	case errors.Is(err, errOver):
+	case errors.Is(err, errStreamInScript):
+		c.gate.Refuse(err.Error())
 	case errors.Is(err, errProtocol):
 		op.RefuseProtocol(c.gate, cannot+err.Error())
 	default:
@@ -180,8 +182,13 @@ func (s *session) handle(words []string) error {
 		db = s.tx.db
 	}
 	c, err := s.parse(words, db, s.addr)
-	if s.tx != nil && c.role == tasking {
+	switch {
+	case s.tx != nil && c.role == tasking:
 		c = c.refused("the service uses the keys of asynq in a transaction, which is not supported")
+	case s.tx != nil && c.role == consume:
+		c = c.refused("the service sends " + c.verb + " in a transaction, which is not supported")
+	case c.isForStream():
+		c = s.prepareForStream(c)
 	}
 	switch {
 	case err != nil:
@@ -200,6 +207,8 @@ func (s *session) handle(words []string) error {
 		return err
 	case s.tx != nil, c.role == housekeeping:
 		return s.forward(c)
+	case c.role == consume:
+		return s.consume(c)
 	}
 	// Reply to an EVALSHA for a script that is not loaded without telling the test engine, and
 	// without a fault. Whether such an EVALSHA fails depends on timing, because another process may

@@ -1,6 +1,7 @@
 package redistest
 
 import (
+	"errors"
 	"fmt"
 	"net"
 	"regexp"
@@ -32,9 +33,24 @@ const (
 	// tasking is the role of a command of the library asynq.
 	tasking
 
+	// produce is the role of XADD if streams are topics. So are the next three roles.
+	produce
+
+	// acknowledge is the role of XACK.
+	acknowledge
+
+	// consume is the role of a command that reads or claims the entries of a consumer group.
+	consume
+
+	// manage is the role of a command that changes a stream and gets no fault, such as XGROUP or XDEL.
+	manage
+
 	// unsupported is the role of a command that ends the run with an error, such as BLPOP.
 	unsupported
 )
+
+// usesData reports whether a command with the role r reads or writes keys, or publishes to a channel.
+func (r role) usesData() bool { return r == query || r == write || r == publish }
 
 // A cmd is a client's Redis command, as the proxy has classified it.
 type cmd struct {
@@ -54,14 +70,21 @@ type cmd struct {
 	// keys holds the keys that the command names.
 	keys []key
 
+	// group names the stream, and any consumer group, of a command that treats a stream as a topic.
+	// It is zero for XREADGROUP, which may name several.
+	group group
+
+	// isStopped is true for an XADD whose entry the test option StopAt keeps from the consumers.
+	isStopped bool
+
 	// whyUnsupported is the error message for a command whose role is unsupported.
 	whyUnsupported string
 }
 
 var (
-	// brokerVerbs lists the commands that use Redis as a message broker, which is not supported.
+	// brokerVerbs lists the commands that use Redis as a message broker in a way that is not supported.
 	brokerVerbs = strings.Fields(`BLPOP BRPOP BRPOPLPUSH BLMOVE BLMPOP BZPOPMIN BZPOPMAX BZMPOP
-		XREAD XREADGROUP XGROUP XACK XACKDEL XCLAIM XAUTOCLAIM XPENDING SUBSCRIBE PSUBSCRIBE SSUBSCRIBE`)
+		XREAD XACKDEL SUBSCRIBE PSUBSCRIBE SSUBSCRIBE`)
 
 	// forbidden matches the commands that could affect anything outside the run, or would break the
 	// proxy. The client gets an error for them, and also for any command that the server flags as
@@ -79,11 +102,19 @@ var (
 const asBroker = "the service uses Redis as a broker (%s), which is not supported. " +
 	"Test its handler in process, and replace its publisher by a fake that calls Process.Publish"
 
+// errStreamInScript is the error for a Lua script that uses a stream which is a topic.
+var errStreamInScript = errors.New("the service uses a stream in a Lua script, which is not supported if streams are topics. " +
+	"A transaction with MULTI is supported")
+
 // parse classifies the command with the given verb and arguments. db is the database that the
 // client has selected, and addr is the address of the client's proxy.
 func (s *server) parse(words []string, db int, addr *net.TCPAddr) (c cmd, err error) {
 	c = cmd{words: words, verb: strings.ToUpper(words[0]), db: db}
 	switch other := substitute(words, addr); {
+	case s.hasStreams.Load() && streamRoles[c.verb] != housekeeping:
+		c = c.asStreamCommand()
+	case slices.Contains(groupVerbs, c.verb):
+		c = c.refused(fmt.Sprintf(needsStreams, c.verb))
 	case slices.Contains(brokerVerbs, c.verb):
 		c = c.refused(fmt.Sprintf(asBroker, c.verb))
 	case c.verb == "SENTINEL":
@@ -102,6 +133,9 @@ func (s *server) parse(words []string, db int, addr *net.TCPAddr) (c cmd, err er
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		err = s.lookUp(&c)
+		if c.isScript() && slices.ContainsFunc(c.keys, func(k key) bool { return s.streams[k] != nil }) {
+			c = c.refused(errStreamInScript.Error())
+		}
 	}
 	if c.isOfAsynq() {
 		c = c.asAsynq()

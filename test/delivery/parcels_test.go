@@ -42,6 +42,7 @@ func parcelsBrokers() []parcelsBroker {
 	return []parcelsBroker{
 		parcelsOnNATS,
 		parcelsOnAsynq,
+		parcelsOnStreams,
 	}
 }
 
