@@ -131,29 +131,23 @@ func (c *client) unfinishedTask() (string, error) {
 	return "", nil
 }
 
-// forwardNextTask makes one delayed task pending, as asynq does when the task is due, and returns the
-// result of [client.unfinishedTask]. Retries come before scheduled tasks, and take turns, because
-// asynq draws their delays at random.
-func (c *client) forwardNextTask() (string, error) {
+// forwardNextTask makes one delayed task pending, as asynq does when the task is due, unless a task is
+// pending or active. Retries come before scheduled tasks, and take turns, because asynq draws their
+// delays at random.
+func (c *client) forwardNextTask() error {
 	b, err := c.backlog()
 	byTimeAndTurn := func(x, y taskKey) int {
 		return cmp.Or(cmp.Compare(b.due[x], b.due[y]), cmp.Compare(c.tasks.byKey[x].turn, c.tasks.byKey[y].turn))
 	}
-	var next taskKey
 	switch {
-	case err != nil:
-		return "", err
+	case err != nil, len(b.pending) > 0, len(b.active) > 0:
+		return err
 	case len(b.retry) > 0:
-		next = slices.MinFunc(b.retry, byTimeAndTurn)
+		return c.makePending(slices.MinFunc(b.retry, byTimeAndTurn))
 	case len(b.scheduled) > 0:
-		next = slices.MinFunc(b.scheduled, byTimeAndTurn)
-	default:
-		return "", nil
+		return c.makePending(slices.MinFunc(b.scheduled, byTimeAndTurn))
 	}
-	if err := c.makePending(next); err != nil {
-		return "", err
-	}
-	return c.unfinishedTask()
+	return nil
 }
 
 // makePending puts a new or delayed task behind the pending tasks of its queue.

@@ -98,12 +98,19 @@ func (c *client) Unacknowledged() (string, error) {
 	return c.unfinishedTask()
 }
 
-func (c *client) SkipDelay() (string, error) {
+func (c *client) Delayed() (string, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if what, err := c.unfinishedTask(); what != "" || err != nil {
-		return what, err
+	b, err := c.backlog()
+	if all := slices.Concat(b.active, b.pending, b.retry, b.scheduled); len(all) > 0 {
+		return "finish the tasks in the queue " + all[0].name, err
 	}
+	return "", err
+}
+
+func (c *client) SkipDelay() error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
 	return c.forwardNextTask()
 }
 

@@ -19,7 +19,7 @@ var parcelsOnAsynq = parcelsBroker{
 		return testParcels(variant, s, task)
 	},
 	own: []parcelsVariant{
-		{"retains", unlessLong("^message_1$/duplicate|answer"), ""},
+		{"retains", unlessLong("^message_1$/(duplicate$|late_answer_at_publish)"), ""},
 		{"retains-nothing", "^message_1$/^duplicate$", `copies of notices`},
 		{"retains-briefly", "^message_1$/delayed_duplicate", `copies of notices`},
 		{"fails-on-conflict", "^message_1$/^duplicate$", `gets ErrTaskIDConflict.*archives the task`},

@@ -100,6 +100,9 @@ func (g gate) Requeued(r op.Requeue) {
 		// Forget any request that hangs until a crash. If the redelivered message leads to the same
 		// request, that request is no retry and must not hang.
 		g.pendingCrash = nil
+		if g.work != nil {
+			g.work.requeues++
+		}
 		g.run.faults.Requeued(r, time.Now())
 	})
 }

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
@@ -68,7 +69,7 @@ func (p *Process) awaitIdle(quiet func() time.Duration) error {
 			return what, err
 		}
 		if poll == "" {
-			if what, err := p.askBrokers(skipDelay); what != "" || err != nil {
+			if what, err := p.askBrokers(p.skipDelay); what != "" || err != nil {
 				return what, err
 			}
 		}
@@ -97,12 +98,31 @@ func (p *Process) askBrokers(ask func(op.Consumer) (string, error)) (string, err
 	return "", nil
 }
 
-// skipDelay calls [op.Delayer.SkipDelay] if the broker of c can delay messages.
-func skipDelay(c op.Consumer) (string, error) {
-	if delayer, ok := c.(op.Delayer); ok {
-		return delayer.SkipDelay()
+// skipDelay makes the next delayed message for process p due, if the broker of c has one, and returns
+// what p must do for it. The caller must not hold run.mu.
+//
+// A message that has failed more often than the faults explain may be waiting for a lease, as that of a
+// crashed process. The lease would end during the skipped delays, before the broker gives up on the
+// message. So skipDelay then shifts the stored timestamps, once for each delivery.
+func (p *Process) skipDelay(c op.Consumer) (string, error) {
+	delayer, ok := c.(op.Delayer)
+	if !ok {
+		return "", nil
 	}
-	return "", nil
+	what, err := delayer.Delayed()
+	if what == "" || err != nil {
+		return "", err
+	}
+	r := p.run
+	r.mu.Lock()
+	w := p.work
+	awaitsLease := !w.hasAwaitedLease && r.faults.IsInjected() && !r.faults.IsDown() && w.requeues > max(1, r.faults.Failures())
+	w.hasAwaitedLease = w.hasAwaitedLease || awaitsLease
+	r.mu.Unlock()
+	if awaitsLease {
+		err = r.shiftTimes(anHour)
+	}
+	return what, cmp.Or(err, delayer.SkipDelay())
 }
 
 // waitAfterFailure returns for how long to watch a process whose handling of w has ended with err,

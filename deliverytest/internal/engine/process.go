@@ -143,6 +143,10 @@ type work struct {
 	collected []op.Delivery
 	// isCollecting is true if [Process.Send] must add its message to collected, and not send it.
 	isCollecting bool
+	// requeues counts how often the service has sent a message back to its broker during this work.
+	requeues int
+	// hasAwaitedLease is true once [Process.skipDelay] has shifted the stored timestamps for this work.
+	hasAwaitedLease bool
 	// extraRounds counts how often [program.settle] has let an idle program go on with this
 	// message, because the state was not right yet.
 	extraRounds int

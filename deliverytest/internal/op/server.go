@@ -209,9 +209,11 @@ type OptionalBroker interface {
 // A Delayer is a [Consumer] whose broker can keep a message until a later time, such as a task that
 // is scheduled for tomorrow. [Consumer.Unacknowledged] leaves such a message out.
 type Delayer interface {
-	// SkipDelay is called when the process has nothing else to do. It makes the next delayed message
-	// due, and then returns what [Consumer.Unacknowledged] would return.
-	SkipDelay() (string, error)
+	// Delayed is like [Consumer.Unacknowledged], but counts delayed messages too.
+	Delayed() (string, error)
+
+	// SkipDelay makes the next delayed message due, unless the process has another message to finish.
+	SkipDelay() error
 }
 
 // A Subscriber is a [Consumer] that can list the subscriptions which a test has not exercised.

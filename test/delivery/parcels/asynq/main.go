@@ -8,13 +8,15 @@ import (
 	"time"
 
 	"github.com/hibiken/asynq"
+	"github.com/redis/go-redis/v9"
 
 	"github.com/deliverylint/deliverylint/test/delivery/parcels"
 )
 
 func main() {
-	redis := asynq.RedisClientOpt{Addr: parcels.Address, DB: 2}
-	client := asynq.NewClient(redis)
+	locks := redis.NewClient(&redis.Options{Addr: parcels.Address})
+	queues := asynq.RedisClientOpt{Addr: parcels.Address, DB: 2}
+	client := asynq.NewClient(queues)
 	handle := parcels.Handler(func(id string, body []byte) error {
 		_, err := client.Enqueue(asynq.NewTask("notices", body), append(options(), asynq.TaskID(id))...)
 		if errors.Is(err, asynq.ErrTaskIDConflict) && parcels.Variant != "fails-on-conflict" {
@@ -23,7 +25,13 @@ func main() {
 		return err
 	})
 	mux := asynq.NewServeMux()
-	mux.HandleFunc("scans", func(_ context.Context, t *asynq.Task) error {
+	mux.HandleFunc("scans", func(ctx context.Context, t *asynq.Task) error {
+		if parcels.Variant == "locks" {
+			if !locks.SetNX(ctx, "lock", 1, time.Minute).Val() {
+				return errors.New("another worker has the lock")
+			}
+			defer locks.Del(ctx, "lock")
+		}
 		err := handle(t.Payload())
 		if err != nil && parcels.Variant == "skips-retry" {
 			return errors.Join(err, asynq.SkipRetry)
@@ -39,7 +47,7 @@ func main() {
 		_, err := client.Enqueue(next)
 		return err
 	})
-	server := asynq.NewServer(redis, asynq.Config{Queues: map[string]int{"default": 2, "low": 1}, LogLevel: asynq.WarnLevel})
+	server := asynq.NewServer(queues, asynq.Config{Queues: map[string]int{"default": 2, "low": 1}, LogLevel: asynq.WarnLevel})
 	if err := server.Start(mux); err != nil {
 		log.Fatal(err)
 	}
