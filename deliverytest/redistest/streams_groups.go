@@ -232,18 +232,24 @@ func (c *client) ageEntries() error {
 		if err != nil {
 			return err
 		}
-		for _, e := range pending {
-			if !e.isFor(c) {
-				continue
-			}
-			idle := strconv.FormatInt(e.idle+aging.Milliseconds(), 10)
-			claim := []string{"XCLAIM", g.stream.name, g.name, e.consumer, "0", e.id, "IDLE", idle, "JUSTID"}
-			if _, err := c.doUnrecorded(g.stream.db, claim); err != nil {
-				return err
-			}
+		own := slices.DeleteFunc(pending, func(e pendingEntry) bool { return !e.isFor(c) })
+		if err := c.setIdle(g, own, func(e pendingEntry) int64 { return e.idle + aging.Milliseconds() }); err != nil {
+			return err
+		}
+		if len(own) > 0 {
 			c.reader.agings++
 			c.wake()
 		}
 	}
 	return nil
+}
+
+// setIdle gives each of the pending entries of g the idle time that idle returns, in milliseconds.
+func (s *server) setIdle(g group, entries []pendingEntry, idle func(pendingEntry) int64) error {
+	var claims [][]string
+	for _, e := range entries {
+		claims = append(claims, []string{"XCLAIM", g.stream.name, g.name, e.consumer, "0", e.id, "IDLE", strconv.FormatInt(idle(e), 10), "JUSTID"})
+	}
+	_, err := s.doUnrecorded(g.stream.db, claims...)
+	return err
 }

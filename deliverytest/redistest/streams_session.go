@@ -76,12 +76,26 @@ func (s *session) consume(c cmd) (err error) {
 }
 
 // inspectPending runs c, which is an XPENDING, an XCLAIM or an XAUTOCLAIM, and returns the client's reply.
+//
+// To c, the entries of another running process look as if they had just been delivered. Otherwise the
+// length of a pause in a race would decide whether one replica claims the entry of the other.
 func (s *session) inspectPending(c cmd) (value, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	pending, _, err := s.describe(c.group)
+	if err != nil {
+		return value{}, err
+	}
+	isOwn := func(e pendingEntry) bool { return s.streamAt(c.group.stream).routings[e.id].isFor(s.client) }
+	foreign := slices.DeleteFunc(pending, isOwn)
+	if err := s.setIdle(c.group, foreign, func(pendingEntry) int64 { return 0 }); err != nil {
+		return value{}, err
+	}
 	reply, err := s.runUnrecorded(c.words)
 	switch {
-	case err != nil, reply.isFailure():
+	case err != nil:
+		return reply, err
+	case reply.isFailure():
 	case c.verb == "XCLAIM":
 		s.passOn(c.group, reply.items)
 	case c.verb == "XAUTOCLAIM": // The entries follow a cursor.
@@ -89,7 +103,7 @@ func (s *session) inspectPending(c cmd) (value, error) {
 	default:
 		s.streamAt(c.group.stream).showIDs(&reply)
 	}
-	return reply, err
+	return reply, s.setIdle(c.group, slices.DeleteFunc(foreign, isOwn), func(e pendingEntry) int64 { return e.idle })
 }
 
 // showIDs replaces each ID in v by the ID that the service sees.

@@ -77,7 +77,10 @@ func TestPendingEntries(t *testing.T) {
 	a.send("XREADGROUP GROUP g a STREAMS s >")
 	claim := "XCLAIM s g b 600000 " + id
 	b.client().Expire()
-	b.expect(claim, "[]")
+	a.expect("XCLAIM s g a 600000 "+id, "[]")
+	a.client().Expire()
+	b.expect(claim, "[]") // The entry is old only for the running process that has it.
+	a.expect("XCLAIM s g a 600000 "+id+" JUSTID", "["+id+"]")
 	a.client().Leave()
 	b.expect("XREADGROUP GROUP g b STREAMS s >", "nil")
 	b.expectUnacknowledged("claim or reread the entry that a stopped consumer has left pending in the stream s")

@@ -44,7 +44,7 @@ func asynqCases() []testCase {
 		{name: "asynq schedules", only: "^message_1$/^duplicate$", fails: `marks the task as done.*publish mails.*copies of mails`, test: worker("mails-later", redistest.Task{})},
 		{name: "asynq with StopAt", only: crash, test: worker("reminds-forever", redistest.Task{}, "publish:notices")},
 		{name: "asynq client", test: enqueuing(asynq.TaskID("e1"), asynq.Retention(24*time.Hour))},
-		{name: "asynq client unique", only: "^message_1$/^duplicate$", fails: `publish:welcome`, test: enqueuing(asynq.Unique(24 * time.Hour))},
+		{name: "asynq client unique", only: "^message_1$/^duplicate$", fails: `copies of welcome`, test: enqueuing(asynq.Unique(24 * time.Hour))},
 		{name: "asynq client unique and late", only: "^message_1$/duplicate", test: enqueuing(asynq.Unique(time.Hour), asynq.ProcessAt(time.Now().Add(24*time.Hour)))},
 		{name: "asynq groups", fails: `groups of tasks, which are not supported`, test: enqueuing(asynq.Group("digest"))},
 	}
