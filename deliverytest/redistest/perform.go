@@ -1,6 +1,7 @@
 package redistest
 
 import (
+	"errors"
 	"time"
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
@@ -35,6 +36,10 @@ func (s *session) actionFor(r request) action {
 	a.operations = append(a.operations, s.streamOperations(r)...)
 	a.run = func() (value, []op.Response, error) {
 		reply, changed, err := s.run(s.backend, r)
+		if errors.Is(err, errStreamInScript) { // Say why before the client sees its connection end.
+			s.gate.Refuse(err.Error())
+			return reply, nil, errOver
+		}
 		var responses []op.Response
 		if isOperation {
 			responses = append(responses, r.response(reply, changed))

@@ -72,8 +72,6 @@ func (c *client) Serve(_ context.Context, socket net.Conn) {
 	const cannot = "the proxy for Redis cannot serve a client: "
 	switch err := s.serve(); {
 	case errors.Is(err, errOver):
-	case errors.Is(err, errStreamInScript):
-		c.gate.Refuse(err.Error())
 	case errors.Is(err, errProtocol):
 		op.RefuseProtocol(c.gate, cannot+err.Error())
 	default:
