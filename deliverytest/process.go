@@ -221,8 +221,8 @@ type Program struct {
 	Path string
 	// Args holds the program's command-line arguments, without the name of the command.
 	Args []string
-	// Env is the program's whole environment, as entries of the form NAME=VALUE. The program
-	// inherits no variables from the test.
+	// Env is the program's environment, as entries of the form NAME=VALUE. The program inherits no
+	// variables from the test. Package sqstest adds made-up credentials, which Env can override.
 	Env []string
 	// Dir is the program's working directory. The default is the root of the module that the
 	// program is built from or, for a prebuilt binary, the directory of the test.

@@ -3,6 +3,8 @@
 package engine
 
 import (
+	"os/exec"
+	"slices"
 	"strings"
 	"testing"
 
@@ -59,6 +61,21 @@ func TestRefusedConnections(t *testing.T) {
 		if err := h.run.err(); (err != nil) != c.fails {
 			t.Errorf("%s: the run has the problem %v", c.name, err)
 		}
+	}
+}
+
+func TestEnvironmentOfServers(t *testing.T) {
+	_, h, _ := newHost(t)
+	if env := h.environment(Command{}); env == nil || len(env) > 0 {
+		t.Errorf("without variables, the environment is %#v", env)
+	}
+	backend := new(brokerConfig).backend()
+	backend.Env = []string{"KEY=made-up", "REGION=north"}
+	h.Attach(backend)
+	cmd := exec.Cmd{Env: h.environment(Command{Env: []string{"REGION=south"}})}
+	env := cmd.Environ()
+	if !slices.Contains(env, "KEY=made-up") || !slices.Contains(env, "REGION=south") || slices.Contains(env, "REGION=north") {
+		t.Errorf("the environment is %q", env)
 	}
 }
 

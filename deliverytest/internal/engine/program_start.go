@@ -162,8 +162,7 @@ func (p *Process) prepareCommand(c Command) (*exec.Cmd, *sandbox.Network, error)
 	}
 	cmd := exec.Command(binary.Path, c.Args...)
 	cmd.Dir = cmp.Or(c.Dir, binary.Root)
-	// With a nil Env, the command would inherit the environment of the test.
-	cmd.Env = append([]string{}, c.Env...)
+	cmd.Env = p.environment(c)
 	if !binary.IsSandboxed {
 		return cmd, nil, nil
 	}
@@ -172,6 +171,17 @@ func (p *Process) prepareCommand(c Command) (*exec.Cmd, *sandbox.Network, error)
 		cmd.Env = append(cmd.Env, network.Env(op.Fingerprint())...)
 	}
 	return cmd, network, err
+}
+
+// environment returns the variables of the executable c: those that the servers of process p supply,
+// and then its own. If a name is repeated, package exec uses the last value. The caller must not hold
+// run.mu.
+func (p *Process) environment(c Command) []string {
+	env := []string{} // with nil, the command would inherit the environment of the test
+	for _, l := range p.linksTo(func(l *link) bool { return l.backend.Env != nil }) {
+		env = append(env, l.backend.Env...)
+	}
+	return append(env, c.Env...)
 }
 
 // build checks the fields of c, and compiles the command unless its Path names a binary. It tells

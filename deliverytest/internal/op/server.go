@@ -35,6 +35,10 @@ type Backend struct {
 	// IsWeb is true for a stubbed HTTP API.
 	IsWeb bool
 
+	// Env holds environment variables, in the form NAME=VALUE, that a program gets if its process has
+	// a proxy for this kind of server, such as made-up credentials. The program's own Env overrides them.
+	Env []string
+
 	// Open returns a new, empty server for one run.
 	Open func() (Server, error)
 }
