@@ -289,8 +289,8 @@ type Delivery struct {
 	// only if acknowledging a message also acknowledges all earlier messages in the log.
 	Log string
 
-	// Key is the message's partition key. Messages with the same Log and the same non-empty Key are
-	// delivered to one consumer, in order.
+	// Key is the message's partition key or FIFO group. Messages with the same Topic and the same
+	// non-empty Key are delivered to one consumer at a time, in order.
 	Key string
 
 	// Body is the message's payload.

@@ -193,10 +193,10 @@ func (run *FaultFreeRun) SilentMessages(m Method) (notes []string) {
 }
 
 // AreSentInOrder reports whether the broker gives the messages i and j to one process in the order in
-// which they were sent. They have the same topic and, on a broker with partitions, the same key.
+// which they were sent. They have the same topic and, on a broker with partitions or groups, the same key.
 func (run *FaultFreeRun) AreSentInOrder(i, j int) bool {
 	a, b := run.Works[i].Delivery, run.Works[j].Delivery
-	return run.staysInOrder(i, j) || a != nil && b != nil && a.Log == "" && a.Topic == b.Topic
+	return run.staysInOrder(i, j) || a != nil && b != nil && a.Log == "" && a.Topic == b.Topic && a.Key == b.Key
 }
 
 // staysInOrder reports whether the broker guarantees that one consumer gets the messages i and j
@@ -204,5 +204,5 @@ func (run *FaultFreeRun) AreSentInOrder(i, j int) bool {
 // race.
 func (run *FaultFreeRun) staysInOrder(i, j int) bool {
 	a, b := run.Works[i].Delivery, run.Works[j].Delivery
-	return a != nil && b != nil && a.Log != "" && a.Log == b.Log && a.Key != "" && a.Key == b.Key
+	return a != nil && b != nil && a.Topic == b.Topic && a.Key != "" && a.Key == b.Key
 }

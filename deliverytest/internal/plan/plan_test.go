@@ -315,3 +315,22 @@ func TestDivide(t *testing.T) {
 		t.Errorf("got %s, and AcksEarly %v; want %s", got, run.AcksEarly, want)
 	}
 }
+
+func TestOrderOfDeliveries(t *testing.T) {
+	for _, c := range []struct {
+		name                    string
+		a, b                    op.Delivery
+		areSentInOrder, canRace bool
+	}{
+		{"one queue", op.Delivery{Topic: "q"}, op.Delivery{Topic: "q"}, true, true},
+		{"one group", op.Delivery{Topic: "q", Key: "k"}, op.Delivery{Topic: "q", Key: "k"}, true, false},
+		{"two groups", op.Delivery{Topic: "q", Key: "k"}, op.Delivery{Topic: "q", Key: "l"}, false, true},
+		{"one group in two queues", op.Delivery{Topic: "q", Key: "k"}, op.Delivery{Topic: "r", Key: "k"}, false, true},
+		{"a log without keys", op.Delivery{Topic: "t", Log: "t"}, op.Delivery{Topic: "t", Log: "t"}, false, true},
+	} {
+		run := &FaultFreeRun{Works: []Work{{Delivery: &c.a}, {Delivery: &c.b}}}
+		if inOrder, canRace := run.AreSentInOrder(0, 1), !run.staysInOrder(0, 1); inOrder != c.areSentInOrder || canRace != c.canRace {
+			t.Errorf("%s: sent in order: %v, can race: %v", c.name, inOrder, canRace)
+		}
+	}
+}
