@@ -10,7 +10,6 @@
 package web
 
 import (
-	"bufio"
 	"bytes"
 	"cmp"
 	"context"
@@ -75,26 +74,9 @@ type stub struct {
 	issued *issuedTokens
 }
 
-// A buffered is a connection whose first bytes have already been read into a buffer. Its Read
-// method returns the buffered bytes first.
-type buffered struct {
-	// Conn is the client's connection, which serves all methods other than Read.
-	net.Conn
-
-	// from is the buffered reader of Conn.
-	from *bufio.Reader
-}
-
-func (b buffered) Read(p []byte) (int, error) { return b.from.Read(p) }
-
 // Serve reads one HTTP/1 request from conn, with or without TLS, and writes the response.
 func (x *proxy) Serve(ctx context.Context, conn net.Conn) {
-	const handshake = 0x16
-	from := bufio.NewReader(conn)
-	if first, _ := from.Peek(1); bytes.Equal(first, []byte{handshake}) {
-		conn = op.EndTLS(buffered{conn, from})
-		from = bufio.NewReader(conn)
-	}
+	conn, from := op.EndAnyTLS(conn)
 	if _, err := from.Peek(1); err != nil { // The client has only checked whether the port is open.
 		return
 	}
