@@ -202,6 +202,16 @@ func hasPort(pattern *regexp.Regexp, text string, port int) bool {
 	})
 }
 
+const (
+	// localStackPort is the port of LocalStack, which sqstest stands for. It is not among [usualServers],
+	// because a test may pass that port on localhost to its program, for a LocalStack of its own.
+	localStackPort = 4566
+	// metadataHost is where the SDK of AWS asks for credentials if its environment has none.
+	metadataHost = "169.254.169.254"
+	// sqsAdvice says how a test provides SQS and SNS, and the credentials for them.
+	sqsAdvice = "call sqstest.URL(p) or sqstest.Queue(p, NAME) in Start, before Run"
+)
+
 // usualServers maps the default port of each supported server to the advice on how a test provides
 // that server.
 var usualServers = map[int]string{
@@ -239,6 +249,11 @@ func Refusal(a Address, lacksDatabase bool) string {
 		lines = append(lines, "To redirect the connection to the test's own server, "+usualServers[a.Port])
 	case slices.Contains(mailPorts, a.Port):
 		lines = append(lines, "To redirect the connection to the test's own mail server, call smtptest.Addr(p) in Start")
+	case words.SQSHost.MatchString(a.Host):
+		lines = append(lines, "To redirect the connection to the test's own SQS and SNS, "+sqsAdvice)
+	case a.Port == localStackPort, a.Host == metadataHost:
+		lines = append(lines, "If the program uses SQS or SNS, "+sqsAdvice)
+		serve(a.String())
 	case a.Port == 80, a.Port == 443:
 		serve(a.Host)
 	default:

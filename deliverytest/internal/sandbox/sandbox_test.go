@@ -75,6 +75,20 @@ func TestOwnMailServer(t *testing.T) {
 	}
 }
 
+func TestRefusalOfSQS(t *testing.T) {
+	for a, want := range map[Address]bool{
+		{"tcp", "sqs.eu-west-1.amazonaws.com", 443}: true,
+		{"tcp", "sns.us-east-1.amazonaws.com", 443}: true,
+		{"tcp", "localstack", localStackPort}:       true,
+		{"tcp", metadataHost, 80}:                   true,
+		{"tcp", "s3.eu-west-1.amazonaws.com", 443}:  false,
+	} {
+		if got := Refusal(a, false); strings.Contains(got, "call sqstest.URL(p)") != want {
+			t.Errorf("%v: %s", a, got)
+		}
+	}
+}
+
 func TestDatabaseOnAnotherPort(t *testing.T) {
 	const route = `Routes: map[string]string{"localhost:5434": p.URL()}`
 	a := Address{"tcp", "localhost", 5434}

@@ -414,6 +414,22 @@ var TelemetryHost = define(list{
 	counterexamples: []string{"notsentry.io", "sentry.io.example", "/run/postgresql/.s.PGSQL.5432"},
 })
 
+// SQSHost matches a host name of Amazon SQS or SNS, in any region. A connection to it leads to package
+// sqstest, or is refused with the advice to use that package.
+//
+// After a wrong match, sqstest refuses the request. After a miss, the sandbox refuses the connection
+// until the user adds a route.
+var SQSHost = define(list{
+	pattern: `^(?:(?:vpce-[\w-]+\.)?(?:sqs|sns)(?:-fips)?\.[a-z\d-]+\.(?:(?:vpce\.)?amazonaws\.com(?:\.cn)?|api\.aws)` +
+		`|(?:[a-z\d-]+\.)?queue\.amazonaws\.com)$`,
+
+	examples: []string{
+		"sqs.eu-west-1.amazonaws.com", "sns.cn-north-1.amazonaws.com.cn", "sqs-fips.us-east-2.amazonaws.com", "sqs.us-east-1.api.aws",
+		"vpce-1a-2b.sqs.us-east-1.vpce.amazonaws.com", "queue.amazonaws.com", "eu-west-1.queue.amazonaws.com",
+	},
+	counterexamples: []string{"s3.eu-west-1.amazonaws.com", "sqs.s3.eu-west-1.amazonaws.com", "sqs.eu-west-1.amazonaws.com.example"},
+})
+
 // The following word list matches the names of directories.
 
 // NonInputDir matches the name of a directory that is large and holds nothing that a program under
