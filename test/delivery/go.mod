@@ -3,6 +3,10 @@ module github.com/deliverylint/deliverylint/test/delivery
 go 1.26.0
 
 require (
+	github.com/aws/aws-sdk-go-v2 v1.52.2
+	github.com/aws/aws-sdk-go-v2/config v1.27.10
+	github.com/aws/aws-sdk-go-v2/service/sns v1.50.10
+	github.com/aws/aws-sdk-go-v2/service/sqs v1.53.0
 	github.com/bsm/redislock v0.9.4
 	github.com/deliverylint/deliverylint v0.0.0
 	github.com/deliverylint/deliverylint/deliverytest v0.0.0
@@ -27,6 +31,17 @@ require (
 require (
 	filippo.io/edwards25519 v1.2.0 // indirect
 	github.com/antithesishq/antithesis-sdk-go v0.7.2-default-no-op // indirect
+	github.com/aws/aws-sdk-go-v2/credentials v1.17.10 // indirect
+	github.com/aws/aws-sdk-go-v2/feature/ec2/imds v1.16.1 // indirect
+	github.com/aws/aws-sdk-go-v2/internal/configsources v1.5.27 // indirect
+	github.com/aws/aws-sdk-go-v2/internal/endpoints/v2 v2.8.27 // indirect
+	github.com/aws/aws-sdk-go-v2/internal/ini v1.8.0 // indirect
+	github.com/aws/aws-sdk-go-v2/service/internal/accept-encoding v1.11.2 // indirect
+	github.com/aws/aws-sdk-go-v2/service/internal/presigned-url v1.11.7 // indirect
+	github.com/aws/aws-sdk-go-v2/service/sso v1.20.4 // indirect
+	github.com/aws/aws-sdk-go-v2/service/ssooidc v1.23.4 // indirect
+	github.com/aws/aws-sdk-go-v2/service/sts v1.28.6 // indirect
+	github.com/aws/smithy-go v1.35.1 // indirect
 	github.com/davecgh/go-spew v1.1.1 // indirect
 	github.com/dgryski/go-rendezvous v0.0.0-20200823014737-9f7001d12a5f // indirect
 	github.com/eapache/go-resiliency v1.7.0 // indirect
@@ -75,6 +90,7 @@ require (
 	github.com/deliverylint/deliverylint/deliverytest/rabbitmqtest v0.0.0
 	github.com/deliverylint/deliverylint/deliverytest/redistest v0.0.0
 	github.com/deliverylint/deliverylint/deliverytest/smtptest v0.0.0
+	github.com/deliverylint/deliverylint/deliverytest/sqstest v0.0.0
 	github.com/jackc/pgpassfile v1.0.0 // indirect
 	github.com/jackc/pgservicefile v0.0.0-20240606120523-5a60cdf6a761 // indirect
 	github.com/jackc/puddle/v2 v2.2.3 // indirect
@@ -114,3 +130,4 @@ replace github.com/deliverylint/deliverylint/deliverytest/rabbitmqtest => ../../
 replace github.com/deliverylint/deliverylint/deliverytest/redistest => ../../deliverytest/redistest
 
 replace github.com/deliverylint/deliverylint/deliverytest/smtptest => ../../deliverytest/smtptest
+replace github.com/deliverylint/deliverylint/deliverytest/sqstest => ../../deliverytest/sqstest

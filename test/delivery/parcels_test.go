@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -22,6 +23,8 @@ type parcelsBroker struct {
 	test func(variant string) func(*testing.T)
 	// own holds the flaws that are typical of the broker, and their right twins.
 	own []parcelsVariant
+	// start starts a server that the cases share, and returns the variable that names it. It may be nil.
+	start func(*testing.T) string
 }
 
 // A parcelsVariant is a variant of the service. The fields only and fails are those of its [testCase].
@@ -43,6 +46,7 @@ func parcelsBrokers() []parcelsBroker {
 		parcelsOnNATS,
 		parcelsOnAsynq,
 		parcelsOnStreams,
+		parcelsOnSQS,
 	}
 }
 
@@ -77,6 +81,9 @@ func TestParcels(t *testing.T) {
 		t.Run(b.name, func(t *testing.T) {
 			t.Parallel()
 			env := []string{postgres, moduleSetting(t)}
+			if b.start != nil {
+				env = slices.Clip(append(env, b.start(t)))
+			}
 			// The cases start together. With an empty build cache, each would compile all packages.
 			child{name: b.name + " right", only: "recorded", dir: t.TempDir(), env: append(env, record)}.expect(t, "")
 			runCases(t, b.cases(), isLong, env...)
