@@ -1,6 +1,9 @@
 package sqstest
 
-import "regexp"
+import (
+	"cmp"
+	"regexp"
+)
 
 // This file has the rules that all batches share. The proxy splits each batch, since moto refuses a whole
 // batch for one wrong entry, or leaves such an entry out of its response.
@@ -18,7 +21,7 @@ type failedEntry struct {
 }
 
 func newFailedEntry(id string, e *apiError) failedEntry {
-	return failedEntry{id, e.code, e.message, e.isSenderFault()}
+	return failedEntry{id, cmp.Or(e.queryCode, e.code), e.message, e.isSenderFault()}
 }
 
 // checkBatch returns the error for a batch whose entries have the given IDs, or nil.

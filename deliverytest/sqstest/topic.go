@@ -181,20 +181,17 @@ func (s *server) submitToTopic(name string, form url.Values, m *content) ([]copy
 func (s *server) collect(queues []*queue, m *content) (copies []copyInQueue, err error) {
 	for _, q := range queues {
 		var out struct {
-			Messages []struct {
-				MessageId, Body   string
-				MessageAttributes map[string]attribute
-			}
+			Messages []struct{ MessageId, Body string }
 		}
-		in := object{"QueueUrl": q.name, "WaitTimeSeconds": 0, "MessageAttributeNames": []string{"All"}}
-		if err := s.sqs("ReceiveMessage", in, &out); err != nil {
+		// The request asks for no attributes, since moto fails on a binary one from a topic.
+		if err := s.sqs("ReceiveMessage", object{"QueueUrl": q.name, "WaitTimeSeconds": 0}, &out); err != nil {
 			return nil, err
 		}
 		for _, got := range out.Messages {
 			delivered := *m
-			delivered.id, delivered.body, delivered.attributes = got.MessageId, s.shown(got.Body), nil
-			if len(got.MessageAttributes) > 0 { // the delivery is raw, and moto has encoded binary values twice
-				delivered.attributes = m.attributes
+			delivered.id, delivered.body = got.MessageId, s.shown(got.Body)
+			if isEnvelope := strings.Contains(got.Body, m.id); isEnvelope {
+				delivered.attributes = nil // they are in the envelope
 			}
 			copies = append(copies, copyInQueue{queue: q.name, content: &delivered})
 		}

@@ -66,7 +66,7 @@ const caseVariable = "DELIVERY_CASE"
 
 func TestChild(t *testing.T) {
 	name := os.Getenv(caseVariable)
-	for _, c := range slices.Concat(allCases(), auxiliaryCases(), programCases(), serverCases(), closedCases(), operationCases(), flowCases(), timedCases(), mysqlCases(), redisCases(), verdictCases(), secretCases(), firstTestCases(), concurrencyCases(), parcelsCases(), redisQueueCases(), mailCases(), []testCase{orphans, masked, sealedBody, noDatabase, tenStatements(10), tenStatements(100)}) {
+	for _, c := range slices.Concat(allCases(), auxiliaryCases(), programCases(), serverCases(), closedCases(), operationCases(), flowCases(), timedCases(), mysqlCases(), redisCases(), verdictCases(), secretCases(), firstTestCases(), concurrencyCases(), parcelsCases(), redisQueueCases(), sqsCases(), mailCases(), []testCase{orphans, masked, sealedBody, noDatabase, tenStatements(10), tenStatements(100)}) {
 		if c.name == name {
 			t.Cleanup(func() { checkGoroutines(t) })
 			c.test(t)

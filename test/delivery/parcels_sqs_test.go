@@ -26,12 +26,12 @@ var parcelsOnSQS = parcelsBroker{
 		{"sns", unlessLong("^message_1$/^(failure_at_publish|duplicate$)"), ""},
 		{"sns-careless", "^message_1$/^failure_at_publish", `notices never gets`},
 
-		{"fifo", unlessLong("one_process|^message_1$/partitions|^duplicate$|answer_at_publish|duplicate_race_at_publish"), ""},
+		{"fifo", unlessLong("(one_process|^message_1$)/(partitions|^duplicate$|duplicate_race_at_publish)"), ""},
 		{"fifo-randomgroup", "one_process", `can go to different partitions of notices.fifo: they have different keys`},
 		{"fifo-randomid", "^message_1$/^duplicate$", `notices.fifo`},
 		{"fifo-parcelid", "recorded", `another body has the same deduplication ID`},
 
-		{"fifo-strict-redrive-waits", unlessLong("backlog|^message_1$/unreadable|outage_at_INSERT"), ""},
+		{"fifo-strict-redrive-waits", unlessLong("(^backlog$|^message_1$)/(unreadable|outage_at_INSERT)"), ""},
 		{"fifo-strict-waits", "backlog/unreadable", `malformed message waits before message 1`},
 
 		{"rereads-waits-stopped", unlessLong("^message_1$/^duplicate$"), ""},
