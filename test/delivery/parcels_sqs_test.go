@@ -20,7 +20,7 @@ var parcelsOnSQS = parcelsBroker{
 		}
 		return "DELIVERYTEST_SQS=http://" + address
 	},
-	own: []parcelsVariant{
+	own: append([]parcelsVariant{
 		{"batch", unlessLong("^message_1$/^failure_at_publish"), ""},
 		{"batch-careless", "^message_1$/^failure_at_publish", `notices never gets`},
 		{"sns", unlessLong("^message_1$/^(failure_at_publish|duplicate$)"), ""},
@@ -32,14 +32,22 @@ var parcelsOnSQS = parcelsBroker{
 		{"fifo-parcelid", "recorded", `another body has the same deduplication ID`},
 
 		{"fifo-strict-redrive-waits", unlessLong("(^backlog$|^message_1$)/(unreadable|outage_at_INSERT)"), ""},
-		{"fifo-strict-waits", "backlog/unreadable", `malformed message waits before message 1`},
 
 		{"rereads-waits-stopped", unlessLong("^message_1$/^duplicate$"), ""},
 		{"rereads-waits", "recorded", `StopAt: \[\]string{"publish:notices"}`},
 
 		{"localstack", "^message_1$/^crash_at_ack", ""},
 		{"undeclared", "recorded", `sqstest.Queue\(p, "scans"\)`},
-	},
+	}, slowVariantsOnSQS()...),
+}
+
+// slowVariantsOnSQS returns the flaws that only a timeout of a minute shows, if all cases are to run.
+func slowVariantsOnSQS() []parcelsVariant {
+	if !isLong {
+		return nil
+	}
+	// Without a redrive policy, an unreadable message blocks its group.
+	return []parcelsVariant{{"fifo-strict-waits", "backlog/unreadable", `malformed message waits before message 1`}}
 }
 
 // testParcelsOnSQS returns the test of a variant, whose words also say which infrastructure the test declares.
