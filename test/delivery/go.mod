@@ -130,4 +130,5 @@ replace github.com/deliverylint/deliverylint/deliverytest/rabbitmqtest => ../../
 replace github.com/deliverylint/deliverylint/deliverytest/redistest => ../../deliverytest/redistest
 
 replace github.com/deliverylint/deliverylint/deliverytest/smtptest => ../../deliverytest/smtptest
+
 replace github.com/deliverylint/deliverylint/deliverytest/sqstest => ../../deliverytest/sqstest
