@@ -22,7 +22,7 @@ import (
 func sqsCases() []testCase {
 	return []testCase{
 		{name: "sqs in-process", test: testOrdersOnSNS(true)},
-		{name: "sqs in-process without Failed", test: testOrdersOnSNS(false), only: "failure_at_publish", fails: `orders.fifo never gets`},
+		{name: "sqs in-process without Failed", test: testOrdersOnSNS(false), only: "^message_1$/^failure_at_publish", fails: `orders.fifo never gets`},
 	}
 }
 
