@@ -1,6 +1,7 @@
 package sqstest
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
@@ -10,6 +11,7 @@ import (
 
 var (
 	_ op.Consumer     = (*client)(nil)
+	_ op.Delayer      = (*client)(nil)
 	_ op.Subscriber   = (*client)(nil)
 	_ op.SelfConsumer = (*client)(nil)
 )
@@ -34,21 +36,28 @@ func (c *client) IsSubscribed() bool {
 	return len(c.polled) > 0
 }
 
-// Unacknowledged implements [op.Consumer]. The engine asks when the process has no operation under way, so
-// if only delayed messages are left, Unacknowledged ends the shortest delay.
 func (c *client) Unacknowledged() (string, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if len(c.held) > 0 {
 		return "delete its message from the queue " + c.held[0].queue.name, nil
 	}
-	if !slices.ContainsFunc(sortedKeys(c.queues), c.awaitsConsumer) {
-		c.endShortestDelay()
-	}
 	for _, name := range sortedKeys(c.queues) {
 		if c.awaitsConsumer(name) {
 			return "receive its message from the queue " + name, nil
 		}
+	}
+	return "", nil
+}
+
+func (c *client) Delayed() (string, error) {
+	if what, err := c.Unacknowledged(); what != "" || err != nil {
+		return what, err
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.delayed() != nil {
+		return "receive its delayed message", nil
 	}
 	return "", nil
 }
@@ -59,10 +68,8 @@ func (s *server) awaitsConsumer(name string) bool {
 	return s.queues[name].isRead && len(s.queues[name].next(1)) > 0
 }
 
-// endShortestDelay lets as much time pass as the first delayed message needs, in the queues that the
-// service reads. The caller holds s.mu.
-func (s *server) endShortestDelay() {
-	var delayed []*message
+// delayed returns the delayed messages in the queues that the service reads. The caller holds s.mu.
+func (s *server) delayed() (delayed []*message) {
 	for _, q := range s.queues {
 		for _, m := range q.messages {
 			if q.isRead && m.delay > 0 && !m.isWithheld {
@@ -70,18 +77,24 @@ func (s *server) endShortestDelay() {
 			}
 		}
 	}
-	if delayed == nil {
-		return
+	return delayed
+}
+
+// SkipDelay implements [op.Delayer]. It lets as much time pass as the first delayed message needs.
+func (c *client) SkipDelay() error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	delayed := c.delayed()
+	if delayed == nil || len(c.held) > 0 || slices.ContainsFunc(sortedKeys(c.queues), c.awaitsConsumer) {
+		return nil
 	}
-	shortest := delayed[0].delay
-	for _, m := range delayed {
-		shortest = min(shortest, m.delay)
-	}
+	shortest := slices.MinFunc(delayed, func(a, b *message) int { return cmp.Compare(a.delay, b.delay) }).delay
 	for _, m := range delayed {
 		m.delay -= shortest
 	}
-	s.history.skip(shortest)
-	s.wake()
+	c.history.skip(shortest)
+	c.wake()
+	return nil
 }
 
 // Expire implements [op.Consumer]. It ends the visibility timeout of each message that the process holds.

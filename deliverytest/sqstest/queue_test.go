@@ -76,9 +76,13 @@ func TestDelays(t *testing.T) {
 	for _, body := range []string{"now", "soon", "late"} {
 		m := f.expect("q", 10, body)[0]
 		f.owes("delete")
+		f.check(f.SkipDelay())
 		f.expect("q", 10, "")
 		f.delete("q", m)
-		f.Unacknowledged()
+		if what, _ := f.Delayed(); (what == "") != (body == "late") {
+			t.Errorf("after %q, the process must %q", body, what)
+		}
+		f.check(f.SkipDelay())
 	}
 	f.owes("")
 }

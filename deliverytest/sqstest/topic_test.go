@@ -2,6 +2,7 @@ package sqstest
 
 import (
 	"encoding/json"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -24,12 +25,16 @@ func TestFanOut(t *testing.T) {
 		t.Errorf("the attributes are %v", got)
 	}
 	var envelope struct{ Message, TopicArn string }
-	f.check(json.Unmarshal([]byte(f.receive("wrapped", 1)[0].Body), &envelope))
+	f.check(json.Unmarshal([]byte(f.receive("wrapped", 10)[0].Body), &envelope))
 	if envelope.Message != "a" || envelope.TopicArn != arnOf("sns", "t") {
 		t.Errorf("the envelope is %+v", envelope)
 	}
 	f.expect("filtered", 10, "")
-	f.endShortestDelay()
+	for _, r := range slices.Clone(f.held) { // a delay ends only when the process has no other message
+		f.do("DeleteMessage", r.queue.name, object{"ReceiptHandle": r.handle})
+	}
+	f.expect("wrapped", 10, "")
+	f.check(f.SkipDelay())
 	f.expect("filtered", 10, "b")
 }
 
