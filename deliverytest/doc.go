@@ -48,8 +48,9 @@
 // # Testing a program
 //
 // To cover main, the consume loop and the relay, write an end-to-end test, in which Start calls
-// [Process.Run]. The broker comes from one of the modules kafkatest, rabbitmqtest and natstest. If
-// the program is a consumer, Start returns the Sender of that module as the [Handler]:
+// [Process.Run]. The broker comes from one of the modules kafkatest, rabbitmqtest, natstest, sqstest
+// and redistest, and a mail server from smtptest. If the program is a consumer, Start returns the
+// Sender of its broker's module as the [Handler]:
 //
 //	Start: func(p *deliverytest.Process) (deliverytest.Handler[kafkatest.Message], error) {
 //		return kafkatest.Sender(p), p.Run(deliverytest.Program{

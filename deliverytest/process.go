@@ -233,7 +233,7 @@ type Program struct {
 	// between two instances.
 	Port int
 	// Routes redirects the program's connections to further servers that the test provides, such as
-	// a fake SMTP server. The test injects no faults into a server of your own.
+	// a fake gRPC server. The test injects no faults into a server of your own.
 	//
 	// A key is the address that the program dials: HOST:PORT, or HOST for every port of that host.
 	// The value is the address to connect to instead: HOST:PORT, a URL that contains a host and a

@@ -24,7 +24,7 @@ func TestDeclarations(t *testing.T) {
 // since their requirements would raise those with which the other tests build.
 func TestLibraryDeclarations(t *testing.T) {
 	var got []string
-	for _, dir := range []string{"", "/kafkatest", "/natstest", "/rabbitmqtest", "/mysqltest", "/redistest"} {
+	for _, dir := range []string{"", "/kafkatest", "/natstest", "/rabbitmqtest", "/mysqltest", "/redistest", "/smtptest", "/sqstest"} {
 		config := packages.Config{Dir: "../../deliverytest" + dir, Env: append(os.Environ(), "GOWORK=off")}
 		got = append(got, loadDeclarations(t, config, ".")...)
 	}

@@ -75,7 +75,7 @@ func TestTags(t *testing.T) {
 	sh.console("\n$ " + strings.Replace(indented(t, "../../docs/start/install.md", "git config")[0], "URL-OF-YOUR-COPY", "file://$CLONE", 1))
 	sh.console("\n$ export GOPRIVATE=github.com/deliverylint")
 	sh.expect(`git -C "$CLONE" tag v0.99.0 && "$CLONE/.ci/tags" >/dev/null && "$CLONE/.ci/tags"`, "To publish: git push origin v0.99.0 deliverytest/v0.99.0 ...", 0)
-	for module, oldestGo := range map[string]string{"kafkatest": "1.25.0", "natstest": "1.24.0", "rabbitmqtest": "1.22", "mysqltest": "1.22", "redistest": "1.22"} {
+	for module, oldestGo := range map[string]string{"kafkatest": "1.25.0", "natstest": "1.24.0", "rabbitmqtest": "1.22", "mysqltest": "1.22", "redistest": "1.22", "smtptest": "1.22", "sqstest": "1.22"} {
 		path := "github.com/deliverylint/deliverylint/deliverytest/" + module
 		sh.expect("printf 'module m\\ngo 1.22\\n' >go.mod && go get "+path+"@latest && go list -deps "+path+" >/dev/null", "", 0)
 		sh.expect("go list -m -f '{{.GoVersion}}'", oldestGo, 0)
