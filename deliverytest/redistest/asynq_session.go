@@ -23,6 +23,9 @@ type worker struct {
 	// isImpatient is true once the process has hung up on a poll that the proxy was holding.
 	isImpatient bool
 
+	// missed lists the tasks whose connection the process has closed in place of a further command.
+	missed []taskKey
+
 	// unanswered holds the arguments of each enqueue whose reply the process has missed.
 	unanswered [][]string
 }
@@ -205,6 +208,9 @@ func (s *session) dequeue(c cmd) error {
 	defer timeout.Stop()
 	reply := value{kind: bulk, isAbsent: true}
 	err := s.await(timeout.C, func() (bool, error) {
+		if err := s.returnMissedTasks(); err != nil {
+			return true, err
+		}
 		b, err := s.backlog()
 		if i := slices.IndexFunc(b.pending, func(at taskKey) bool { return at.queue == q }); i >= 0 && err == nil {
 			reply, err = s.takeTask(c, b.pending[i])
@@ -236,9 +242,38 @@ func (s *session) takeTask(c cmd, at taskKey) (value, error) {
 	t.owner = s.client
 	s.tasks.byKey[at] = t
 	s.worker.round = nil
+	s.lastTask = &at
 	// The worker extends a lease by the ID that it sees, which is not the stored ID of a duplicate.
 	_, err = s.doUnrecorded(at.db, []string{"ZADD", at.key("lease"), "XX", unixTime(time.Now().Add(time.Hour)), at.id})
 	return reply, err
+}
+
+// recordMissedTask is called when the session has ended. go-redis closes a connection whose reply is late,
+// as on a busy machine, and polls again. Its worker then never sees the task in that reply.
+func (s *session) recordMissedTask() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.lastTask != nil {
+		s.worker.missed = append(s.worker.missed, *s.lastTask)
+		s.wake()
+	}
+}
+
+// returnMissedTasks makes the tasks that the process has missed pending again, if they are still active.
+// Only a process that goes on polling calls it, and not one that has crashed. The caller must hold server.mu.
+func (c *client) returnMissedTasks() error {
+	missed := c.worker.missed
+	c.worker.missed = nil
+	for _, at := range missed {
+		removed, err := c.doUnrecorded(at.db, []string{"LREM", at.key("active"), "0", at.id}, []string{"ZREM", at.key("lease"), at.id})
+		if err == nil && removed[0].count() > 0 {
+			err = c.makePending(at)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // release handles the script c, with which a worker ends an attempt at a task in the way how.

@@ -157,3 +157,20 @@ func TestKeysOfAsynq(t *testing.T) {
 		t.Errorf("the final state is %v, want the keys asynq:mine and other", got)
 	}
 }
+
+func TestMissedTask(t *testing.T) {
+	p := newProcess(t, newServer(t), nil)
+	p.expectReply("1", adding("1")...)
+	p.take()
+	p.link.Interrupt(0)
+	for range 2 { // The link rejects the first new connection.
+		var err error
+		if p.conn, err = dial("tcp", p.link.Addr()); err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(p.conn.close)
+	}
+	if got := p.take(); got != "1" {
+		t.Errorf("the next poll finds %q, want the task of the closed connection", got)
+	}
+}

@@ -46,6 +46,9 @@ type session struct {
 	// isWatching is true if the client is watching a key with WATCH.
 	isWatching bool
 
+	// lastTask is the task of asynq that the client has been sent in reply to its latest command, or nil.
+	lastTask *taskKey
+
 	// tx is the transaction that the client has started with MULTI, or nil outside a transaction.
 	tx *transaction
 }
@@ -69,6 +72,7 @@ var errOver = errors.New("the connection is over")
 
 func (c *client) Serve(_ context.Context, socket net.Conn) {
 	s := &session{client: c, peer: socket, socket: socket, hungUp: make(chan struct{})}
+	defer s.recordMissedTask()
 	const cannot = "the proxy for Redis cannot serve a client: "
 	switch err := s.serve(); {
 	case errors.Is(err, errOver):
@@ -175,6 +179,7 @@ func (s *session) reply(values ...value) {
 
 // handle handles one command of the client, given as its verb and arguments.
 func (s *session) handle(words []string) error {
+	s.lastTask = nil
 	db := s.db
 	if s.tx != nil {
 		db = s.tx.db
