@@ -10,7 +10,9 @@ import (
 	"testing"
 
 	"github.com/deliverylint/deliverylint/deliverytest"
+	"github.com/deliverylint/deliverylint/deliverytest/kafkatest"
 	"github.com/deliverylint/deliverylint/deliverytest/natstest"
+	"github.com/deliverylint/deliverylint/deliverytest/rabbitmqtest"
 )
 
 // This file tests that one table of flaws gives the same verdicts on each broker, with the service in parcels.
@@ -43,12 +45,25 @@ var commonVariants = []parcelsVariant{
 
 func parcelsBrokers() []parcelsBroker {
 	return []parcelsBroker{
+		parcelsOnKafka,
+		parcelsOnRabbitMQ,
 		parcelsOnNATS,
 		parcelsOnAsynq,
 		parcelsOnStreams,
 		parcelsOnSQS,
 	}
 }
+
+var parcelsOnKafka = parcelsBroker{name: "kafka", test: func(variant string) func(*testing.T) {
+	address := func(p *deliverytest.Process) string { return kafkatest.Addr(p, "scans", "notices") }
+	message := func(body string) kafkatest.Message { return kafkatest.Message{Topic: "scans", Key: "p1", Body: body} }
+	return testParcels(variant, parcelsService("kafka", variant, address, kafkatest.Sender), message)
+}}
+
+var parcelsOnRabbitMQ = parcelsBroker{name: "amqp", start: rabbit, test: func(variant string) func(*testing.T) {
+	message := func(body string) rabbitmqtest.Message { return rabbitmqtest.Message{Key: "scans", Body: body} }
+	return testParcels(variant, parcelsService("amqp", variant, rabbitmqtest.URL, rabbitmqtest.Sender), message)
+}}
 
 var parcelsOnNATS = parcelsBroker{name: "nats", test: func(variant string) func(*testing.T) {
 	message := func(body string) natstest.Message { return natstest.Message{Subject: "scans", Body: body} }
