@@ -6,13 +6,13 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/deliverylint/deliverylint/deliverytest"
 	"github.com/deliverylint/deliverylint/deliverytest/kafkatest"
 	"github.com/deliverylint/deliverylint/deliverytest/natstest"
 	"github.com/deliverylint/deliverylint/deliverytest/rabbitmqtest"
+	"github.com/deliverylint/deliverylint/deliverytest/smtptest"
 )
 
 // This file tests that one table of flaws gives the same verdicts on each broker, with the service in parcels.
@@ -65,10 +65,20 @@ var parcelsOnRabbitMQ = parcelsBroker{name: "amqp", start: rabbit, test: func(va
 	return testParcels(variant, parcelsService("amqp", variant, rabbitmqtest.URL, rabbitmqtest.Sender), message)
 }}
 
-var parcelsOnNATS = parcelsBroker{name: "nats", test: func(variant string) func(*testing.T) {
-	message := func(body string) natstest.Message { return natstest.Message{Subject: "scans", Body: body} }
-	return testParcels(variant, parcelsService("nats", variant, natstest.URL, natstest.Sender), message)
-}}
+var parcelsOnNATS = parcelsBroker{
+	name: "nats",
+	test: func(variant string) func(*testing.T) {
+		address := func(p *deliverytest.Process) string {
+			if variant == "mails" {
+				smtptest.Addr(p)
+			}
+			return natstest.URL(p)
+		}
+		message := func(body string) natstest.Message { return natstest.Message{Subject: "scans", Body: body} }
+		return testParcels(variant, parcelsService("nats", variant, address, natstest.Sender), message)
+	},
+	own: []parcelsVariant{{"mails", unlessLong("^message_1$/^(duplicate$|late_answer_at_publish)"), ""}},
+}
 
 func (b parcelsBroker) cases() (cases []testCase) {
 	for _, variants := range [][]parcelsVariant{commonVariants, b.own} {
@@ -106,7 +116,7 @@ func TestParcels(t *testing.T) {
 	}
 }
 
-func moduleSetting(t *testing.T) string {
+func moduleSetting(t testing.TB) string {
 	dir, err := os.Getwd()
 	if err != nil {
 		t.Fatal(err)
@@ -135,9 +145,12 @@ func testParcels[M any](variant string, s deliverytest.Service[M], message func(
 	const scan = `{"id": "s%d", "parcel": "p1", "number": %[1]d, "place": %q}`
 	return func(t *testing.T) {
 		first, second := message(fmt.Sprintf(scan, 1, "depot")), message(fmt.Sprintf(scan, 2, "van"))
-		if strings.HasSuffix(variant, "guard") {
+		switch variant {
+		case "guard", "no-guard":
 			s.AnyOrder(t, first, second)
-		} else {
+		case "mails":
+			s.Accept("copies of smtp", "the service sends its notice for each delivery").Messages(t, first, second)
+		default:
 			s.Accept("copies of notices", "they have the same ID").Messages(t, first, second)
 		}
 	}

@@ -32,6 +32,23 @@ func BenchmarkProgram(b *testing.B) {
 	}
 }
 
+// BenchmarkBrokers measures whole passing tests of one consumer, each with the start of its temporary servers.
+func BenchmarkBrokers(b *testing.B) {
+	for _, name := range []string{"nats right", "nats mails", "asynq right", "streams right", "sqs right"} {
+		b.Run(name, func(b *testing.B) {
+			run := child{name: name, dir: b.TempDir(), env: []string{moduleSetting(b), record}}
+			run.command("-test.run", "^TestChild$/^recorded$").Run() // the measured runs show if that has failed
+			run.env = []string{moduleSetting(b)}
+			for b.Loop() {
+				if out, err := run.command().CombinedOutput(); err != nil {
+					b.Fatalf("%v:\n%s", err, out)
+				}
+			}
+			b.ReportMetric(b.Elapsed().Seconds()/float64(b.N), "s/test")
+		})
+	}
+}
+
 func timedCases() (cases []testCase) {
 	for _, client := range []string{"sarama", "kafka-go", "franz-go", "confluent", "amqp", "nats"} {
 		cases = append(cases, program(client+" server none TICK=1s", "", ""), program(client+" server mark-first TICK=1s", "", receiptLost))

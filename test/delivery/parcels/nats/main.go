@@ -1,8 +1,9 @@
-// Command nats runs the service parcels on JetStream.
+// Command nats runs the service parcels on JetStream. The variant "mails" sends each notice as an email.
 package main
 
 import (
 	"context"
+	"net/smtp"
 	"time"
 
 	"github.com/nats-io/nats.go"
@@ -18,6 +19,9 @@ func main() {
 	stream := parcels.Must(js.CreateOrUpdateStream(parcels.Running, jetstream.StreamConfig{Name: "PARCELS", Subjects: []string{"scans", "notices"}}))
 	consumer := parcels.Must(stream.CreateOrUpdateConsumer(parcels.Running, jetstream.ConsumerConfig{Durable: "parcels", FilterSubject: "scans"}))
 	handle := parcels.Handler(func(_ string, body []byte) error {
+		if parcels.Variant == "mails" {
+			return smtp.SendMail("smtp.example:587", nil, "depot@example.org", []string{"ann@example.org"}, append([]byte("Subject: Your parcel\r\n\r\n"), body...))
+		}
 		_, err := js.Publish(context.Background(), "notices", body)
 		return err
 	})
