@@ -42,7 +42,13 @@ type task struct {
 
 	// turn orders the tasks by when they were enqueued, or have last failed.
 	turn int
+
+	// mayPrecedeRetry is true if the task was scheduled with a delay below [firstRetryDelay].
+	mayPrecedeRetry bool
 }
+
+// firstRetryDelay is a little more than the longest time for which asynq delays a first retry by default.
+const firstRetryDelay = 50 * time.Second
 
 // A taskRecord is the proxy's record of the queues of one server.
 type taskRecord struct {
@@ -132,22 +138,35 @@ func (c *client) unfinishedTask() (string, error) {
 }
 
 // forwardNextTask makes one delayed task pending, as asynq does when the task is due, unless a task is
-// pending or active. Retries come before scheduled tasks, and take turns, because asynq draws their
-// delays at random.
+// pending or active. Retries take turns, because asynq draws their delays at random. A scheduled task
+// takes its turn among them if its delay is as short as theirs, and otherwise comes after them.
 func (c *client) forwardNextTask() error {
 	b, err := c.backlog()
 	byTimeAndTurn := func(x, y taskKey) int {
 		return cmp.Or(cmp.Compare(b.due[x], b.due[y]), cmp.Compare(c.tasks.byKey[x].turn, c.tasks.byKey[y].turn))
 	}
-	switch {
-	case err != nil, len(b.pending) > 0, len(b.active) > 0:
+	if err != nil || len(b.pending) > 0 || len(b.active) > 0 || len(b.retry)+len(b.scheduled) == 0 {
 		return err
-	case len(b.retry) > 0:
-		return c.makePending(slices.MinFunc(b.retry, byTimeAndTurn))
-	case len(b.scheduled) > 0:
-		return c.makePending(slices.MinFunc(b.scheduled, byTimeAndTurn))
 	}
-	return nil
+	candidates := b.retry
+	if len(b.scheduled) > 0 {
+		first := slices.MinFunc(b.scheduled, byTimeAndTurn)
+		if len(b.retry) == 0 || c.tasks.byKey[first].mayPrecedeRetry {
+			candidates = append(candidates, first)
+		}
+	}
+	byTurn := func(x, y taskKey) int { return cmp.Compare(c.tasks.byKey[x].turn, c.tasks.byKey[y].turn) }
+	return c.makePending(slices.MinFunc(candidates, byTurn))
+}
+
+// isDueWithin reports whether the given task is scheduled for less than the given time from now.
+func (s *server) isDueWithin(at taskKey, within time.Duration) (bool, error) {
+	score, err := s.doUnrecorded(at.db, []string{"ZSCORE", at.key("scheduled"), at.id})
+	if err != nil || score[0].isNull() {
+		return false, err
+	}
+	due, err := strconv.ParseFloat(score[0].text, 64)
+	return due < float64(time.Now().Add(within).Unix()), err
 }
 
 // makePending puts a new or delayed task behind the pending tasks of its queue.

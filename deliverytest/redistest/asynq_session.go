@@ -178,7 +178,8 @@ func (s *session) addTask(c cmd, t task) (value, error) {
 		return value{}, err
 	}
 	reply, err := s.runUnrecorded(c.words)
-	if reply.text == enqueued.text {
+	if reply.text == enqueued.text && err == nil {
+		t.mayPrecedeRetry, err = s.isDueWithin(taskKey{q, t.id}, firstRetryDelay)
 		s.tasks.putLast(taskKey{q, t.id}, t)
 		s.wake()
 	}

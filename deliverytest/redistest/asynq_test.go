@@ -1,6 +1,7 @@
 package redistest
 
 import (
+	"errors"
 	"fmt"
 	"reflect"
 	"strings"
@@ -17,11 +18,12 @@ const (
 		redis.call('LPUSH', KEYS[2], ARGV[2]) return 1`
 	takeScript = `local id = redis.call('RPOPLPUSH', KEYS[1], KEYS[2])
 		return id and redis.call('HGET', ARGV[1] .. id, 'msg')`
-	doneScript = `redis.call('LREM', KEYS[1], 0, ARGV[1]) return redis.call('DEL', KEYS[2])`
+	scheduleScript = `redis.call('HSET', KEYS[1], 'msg', ARGV[1]) return redis.call('ZADD', KEYS[2], ARGV[3], ARGV[2])`
+	doneScript     = `redis.call('LREM', KEYS[1], 0, ARGV[1]) return redis.call('DEL', KEYS[2])`
 )
 
 func init() {
-	for script, does := range map[string]purpose{addScript: enqueues, takeScript: dequeues, doneScript: completes} {
+	for script, does := range map[string]purpose{addScript: enqueues, scheduleScript: enqueues, takeScript: dequeues, doneScript: completes} {
 		asynqScripts[cmd{verb: "EVAL", words: []string{"EVAL", script}}.checksum()] = asynqScript{does: does}
 	}
 }
@@ -94,6 +96,26 @@ func TestReplicasShareTasks(t *testing.T) {
 	a.client().Leave()
 	b.expectUnacknowledged("recover the task of a crashed worker from the queue jobs")
 	expectRows(t, s, "")
+}
+
+// A handler schedules a task and then fails. A task with a short delay runs before the handler's retry.
+func TestScheduledTaskAndRetry(t *testing.T) {
+	for delay, want := range map[time.Duration]string{5 * time.Second: "later", time.Hour: "failed"} {
+		p := newProcess(t, newServer(t), nil)
+		c := p.client()
+		c.worker.isImpatient = true
+		p.take()
+		due := unixTime(time.Now().Add(delay))
+		p.expectReply("1", "EVAL", scheduleScript, "2", jobs.key("t:later"), jobs.key("scheduled"), job("later").encode(), "later", due)
+		c.tasks.putLast(taskKey{jobs, "failed"}, task{taskMessage: job("failed")})
+		_, err := c.doUnrecorded(0, []string{"HSET", jobs.key("t:failed"), "msg", job("failed").encode()}, []string{"ZADD", jobs.key("retry"), due, "failed"})
+		if err := errors.Join(err, c.SkipDelay()); err != nil {
+			t.Fatal(err)
+		}
+		if got := p.take(); got != want {
+			t.Errorf("with a delay of %v, the worker takes %q, want %q", delay, got, want)
+		}
+	}
 }
 
 func TestConflicts(t *testing.T) {
