@@ -51,6 +51,7 @@ var emails = []struct{ name, data, want string }{
 	{"another sender", "From: help@example.org\n\n", `"from": "help@example.org", "return_path": "shop@example.org"`},
 	{"quoted-printable", head + "Content-Type: text/plain; charset=windows-1252\nContent-Transfer-Encoding: Quoted-Printable\n\n5 =\n=80\n", `"text": "5 €"`},
 	{"base64", head + "Content-Type: TEXT/HTML; charset=\"UTF-8\";\nContent-Transfer-Encoding: base64\n\nPGI+\nCg==\n", `"html": "<b>"`},
+	{"escaped token", head + "\nhttps://shop/?a=x%2By%2fz%3D&b=x&#43;y%20\n", `"text": "https://shop/?a=x+y/z=&b=x+y%20"`},
 	{"invalid base64", head + "Content-Transfer-Encoding: base64\n\nPGI+ no!\n", `"text": "PGI+ no!"`},
 	{"unknown character set", head + "Content-Type: text/plain; charset=none\n\n\xff\n", `"text": "\\xff"`},
 	{"no empty line", head + "Dear Ann,\nnote: hello\n", `"text": "Dear Ann,\nnote: hello"`},

@@ -59,15 +59,19 @@ func (e *email) addParts(header message.Header, body []byte) {
 	id := strings.Trim(header.Get("Content-Id"), "<>")
 	switch isFile := name != "" || disposition == "attachment"; {
 	case !isFile && mediaType == "text/plain" && e.Text == "":
-		e.Text = textOf(content)
+		e.Text = tokenEscapes.Replace(textOf(content))
 	case !isFile && mediaType == "text/html" && e.HTML == "":
-		e.HTML = textOf(content)
+		e.HTML = tokenEscapes.Replace(textOf(content))
 	case name == "":
 		e.Attachments = append(e.Attachments, attachment{Type: mediaType, Content: fileOf(header, content), id: id})
 	default:
 		e.Attachments = append(e.Attachments, attachment{Name: name, Content: fileOf(header, content), id: id})
 	}
 }
+
+// tokenEscapes undoes the escapes that URLs and HTML need for the characters of base64. A random token
+// in a link is then one word, like the same token in the database, wherever it has those characters.
+var tokenEscapes = strings.NewReplacer("%2B", "+", "%2b", "+", "&#43;", "+", "%2F", "/", "%2f", "/", "%3D", "=", "%3d", "=")
 
 // partsOf splits a multipart body.
 func partsOf(body []byte, boundary string) (parts []part, err error) {
