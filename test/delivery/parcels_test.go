@@ -37,7 +37,7 @@ var commonVariants = []parcelsVariant{
 	{name: "right"},
 	{"no-inbox", "^message_1$/^duplicate$", `parcels.scans[^:]*: got 2, want 1`},
 	{"swallows-errors", "^message_1$/^failure_at_COMMIT", `parcels.scans[^:]*: got 0, want 1`},
-	{"acknowledges-early", "^message_1$/^crash_at_COMMIT", `parcels.scans[^:]*: got 0, want 1`},
+	{"acknowledges-early", "^message_1$/^crash_at_COMMIT", `parcels.scans[^:]*: got 0, want 1.*explain earlyack`},
 	{"publishes-once", "^message_1$/^crash_at_publish", `notices never gets`},
 	{name: "guard"},
 	{"no-guard", "", `parcels.place[^:]*: got "depot", want "van"`},

@@ -161,9 +161,10 @@ func (j *Judge) usualFix(g *group) fault.Fix {
 	onlyCopiesForPerson := !slices.ContainsFunc(differences, func(d state.Difference) bool {
 		return d.Kind != state.Duplicate || !j.FaultFree.IsForPerson(d.Source)
 	})
+	afterWork := fault.Fix{Text: "acknowledge a message only after its work is stored", Rule: "earlyack"}
 	switch w := g.results[0]; {
 	case w.name == earlyAck:
-		return fault.Fix{Text: "acknowledge a message only after its work is stored", Rule: "earlyack"}
+		return afterWork
 	case g.refusedKey() != nil:
 		return fault.Fix{Text: "send the same request with each attempt, and to give each other request a key of its own", Rule: "effectunkeyed"}
 	case w.isInconclusive, w.name == string(RareExit):
@@ -179,6 +180,8 @@ func (j *Judge) usualFix(g *group) fault.Fix {
 	case g.family == fault.AnyFault.String() && onlyCopiesForPerson:
 		return fault.Fix{Text: "accept this copy, since no code can send an email exactly once. " +
 			"Keep the list of faults in that line, so that a copy without any fault still fails the test"}
+	case j.AcksEarly && !g.IsInRelay && g.family == fault.AnyFault.String() && w.IsLacking():
+		return afterWork
 	case g.Kind.MayStall && !has(func(d state.Difference) bool { return !j.isOnlyAfterFault(d) }):
 		return fault.Fix{} // the service has gone on, and has only kept a dead letter or a log
 	case g.Kind.Fix.Text != "":
