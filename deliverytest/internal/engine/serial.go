@@ -121,12 +121,13 @@ func (t *Test) wrongOrder(scenario *plan.Scenario, e *execution) []state.Differe
 		return t.placeholders.ReorderedWithinKey(t.compared(t.FinalState()), t.compared(e.got))
 	case scenario.KeepsOrder():
 		return t.reordered(t.FinalState(), e)
+	case scenario.Script == plan.Backlog && len(e.Differences) == 0 && t.AreInOneGroup(m[0], m[1]):
+		return t.overtaking(m[1], e)
 	case !scenario.IsConcurrent(), len(e.Differences) > 0:
 		return nil
 	case scenario.Script == plan.Overlap && t.AreSentInOrder(m[0], m[1]):
-		if differences := t.differencesFrom(t.snapshots[m[1]+1], e); len(differences) > 0 {
-			text := t.Method.NameOf(m[1]) + " takes effect first: " + differences[0].Text
-			return []state.Difference{{Kind: state.Reordered, Name: state.OrderOfMessages, Text: text}}
+		if overtaking := t.overtaking(m[1], e); overtaking != nil {
+			return overtaking
 		}
 	}
 	// The events must be in the order in which the two messages have taken effect. If both orders lead
@@ -143,6 +144,17 @@ func (t *Test) wrongOrder(scenario *plan.Scenario, e *execution) []state.Differe
 		return nil
 	}
 	return reordered
+}
+
+// overtaking returns a difference if e has not ended as the fault-free run did after the message second.
+// e must have the final state of one of the two orders of that message and the one before it.
+func (t *Test) overtaking(second int, e *execution) []state.Difference {
+	differences := t.differencesFrom(t.snapshots[second+1], e)
+	if len(differences) == 0 {
+		return nil
+	}
+	text := t.Method.NameOf(second) + " takes effect first: " + differences[0].Text
+	return []state.Difference{{Kind: state.Reordered, Name: state.OrderOfMessages, Text: text}}
 }
 
 // swapped returns the final state for the other order in which the two messages of a scenario may take

@@ -199,6 +199,12 @@ func (run *FaultFreeRun) AreSentInOrder(i, j int) bool {
 	return run.staysInOrder(i, j) || a != nil && b != nil && a.Log == "" && a.Topic == b.Topic && a.Key == b.Key
 }
 
+// AreInOneGroup reports whether the broker keeps the messages i and j in order by holding j back until i
+// is acknowledged, as in a FIFO group. Only a batch can then bring the two to a process at once.
+func (run *FaultFreeRun) AreInOneGroup(i, j int) bool {
+	return run.staysInOrder(i, j) && run.Works[i].Delivery.Log == ""
+}
+
 // staysInOrder reports whether the broker guarantees that one consumer gets the messages i and j
 // one after the other, as Kafka does for messages with the same topic and key. Such messages cannot
 // race.
