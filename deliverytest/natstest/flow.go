@@ -127,7 +127,7 @@ func (s *server) admit(stream *natsd.StreamDetail, id string, isStopped bool) (a
 var _ op.SelfConsumer = (*client)(nil)
 
 func (c *client) OwnTopics() []string {
-	// The error is ignored, because OwnTopics only adds advice to a run that has already failed.
+	// The error is ignored, because OwnTopics only serves the advice in a report.
 	streams, _ := c.streams()
 	c.mu.Lock()
 	subjects := slices.Collect(maps.Keys(c.published))

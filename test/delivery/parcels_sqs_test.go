@@ -27,11 +27,17 @@ var parcelsOnSQS = parcelsBroker{
 		{"sns-careless", "^message_1$/^failure_at_publish", `notices never gets`},
 
 		{"fifo", unlessLong("(one_process|^message_1$)/(partitions|^duplicate$|duplicate_race_at_publish)"), ""},
+		{"fifo-batches", "^backlog$/^failure", ""},
+		{"fifo-continues", "^backlog$/^failure", `message 2 takes effect first: parcels.place`},
 		{"fifo-randomgroup", "one_process", `can go to different partitions of notices.fifo: they have different keys`},
 		{"fifo-randomid", "^message_1$/^duplicate$", `notices.fifo`},
 		{"fifo-parcelid", "recorded", `another body has the same deduplication ID`},
 
 		{"fifo-strict-redrive-waits", unlessLong("(^backlog$|^message_1$)/(unreadable|outage_at_INSERT)"), ""},
+
+		{"resends", "^message_1$/^failure_at_COMMIT", `If it is a retry, add to Ignore instead: "publish:scans"`},
+		{"resends-ignored", "^message_1$/^(failure|outage)_at_(COMMIT|INSERT)", ""},
+		{"resends-ignored-garbled", "^message_1$/^failure_at_COMMIT", `parcels.scans[^:]*: got 0, want 1`},
 
 		{"rereads-waits-stopped", unlessLong("^message_1$/^duplicate$"), ""},
 		{"rereads-waits", "recorded", `StopAt: \[\]string{"publish:notices"}`},
@@ -78,6 +84,9 @@ func testParcelsOnSQS(variant string) func(*testing.T) {
 	s := parcelsService("sqs", variant, declare, sqstest.Sender)
 	if is("stopped") {
 		s.StopAt = []string{"publish:notices"}
+	}
+	if is("ignored") {
+		s.Ignore = []string{"publish:scans"}
 	}
 	message := func(body string) sqstest.Message {
 		m := scan

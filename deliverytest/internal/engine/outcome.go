@@ -167,6 +167,7 @@ func (t *Test) executeOnce(scenario *plan.Scenario, share int) *execution {
 		e.want, err = scripts[scenario.Script](r, scenario.Messages)
 		e.got, err = r.snapshotUnless(err)
 		e.tolerance = r.tolerance()
+		e.OwnTopics = r.ownTopics()
 		return err
 	})
 	e.Err = err

@@ -66,22 +66,30 @@ func (r *run) checkStopAt() error {
 	return nil
 }
 
+// ownTopics returns the topics that the program has published to and also consumes, apart from those in
+// StopAt. The caller must not hold run.mu.
+func (r *run) ownTopics() (topics []string) {
+	if r.current == nil {
+		return nil
+	}
+	for _, l := range r.current.linksTo(isBroker) {
+		if e, ok := l.Client.(op.SelfConsumer); ok {
+			topics = append(topics, e.OwnTopics()...)
+		}
+	}
+	return slices.DeleteFunc(topics, func(topic string) bool { return selects(r.StopAt, topic) })
+}
+
 // suggestStopAt returns err, the error of a fault-free run. If the run is stuck and the program
 // consumes topics to which it also publishes, suggestStopAt adds the advice to list these topics in
 // StopAt. The caller must not hold run.mu.
 func (r *run) suggestStopAt(err error) error {
 	var problem *judge.Problem
 	isStuck := errors.As(err, &problem) && (problem.Kind == judge.TimedOut || problem.Kind == judge.Unacknowledged)
-	if !isStuck || r.current == nil {
+	if !isStuck {
 		return err
 	}
-	var topics []string
-	for _, l := range r.current.linksTo(isBroker) {
-		if e, ok := l.Client.(op.SelfConsumer); ok {
-			topics = append(topics, e.OwnTopics()...)
-		}
-	}
-	topics = slices.DeleteFunc(topics, func(topic string) bool { return selects(r.StopAt, topic) })
+	topics := r.ownTopics()
 	if len(topics) == 0 {
 		return err
 	}

@@ -39,7 +39,12 @@ func (j *Judge) advice(g *group) (lines []string) {
 			fmt.Sprintf("  .Accept(%q, %q)", j.acceptance(g), Placeholder))
 	}
 	for _, w := range g.results {
-		if j.isOnlyAfterFault(w.Difference) && !isKey(w.Source) && !strings.HasPrefix(w.Source, state.CallPrefix) {
+		switch topic, isTopic := strings.CutPrefix(w.Source, state.TopicPrefix); {
+		case !j.isOnlyAfterFault(w.Difference), isKey(w.Source), strings.HasPrefix(w.Source, state.CallPrefix):
+		case isTopic && slices.Contains(g.OwnTopics, topic):
+			// As a dead letter, the message would be sent again, which would hide a retry that loses it.
+			lines = addNew(lines, fmt.Sprintf("The service consumes that message itself. If it is a retry, add to Ignore instead: %q", w.Source))
+		default:
 			lines = addNew(lines, fmt.Sprintf("If the service keeps dead letters there, add to DeadLetters instead: %q", w.Source))
 		}
 	}

@@ -35,6 +35,8 @@ type Outcome struct {
 	KeyConflicts []KeyConflict
 	// Tolerated describes the differences that do not count as wrong results, each with the reason.
 	Tolerated []string
+	// OwnTopics lists the topics that the program has published to in the run, and also consumes.
+	OwnTopics []string
 	// Err is set if the scenario has ended without a final state to compare. It is usually a
 	// *[Problem].
 	Err error

@@ -84,16 +84,23 @@ func main() {
 }
 
 func consume(queue string, handle func(body []byte) error) {
+	batchSize := int32(10)
+	if is("strict") {
+		batchSize = 1 // an unreadable scan would take its whole batch to the dead letters
+	}
 	for parcels.Running.Err() == nil {
-		got, err := queues.ReceiveMessage(parcels.Running, &sqs.ReceiveMessageInput{QueueUrl: queueURL(queue), WaitTimeSeconds: 20})
+		got, err := queues.ReceiveMessage(parcels.Running, &sqs.ReceiveMessageInput{QueueUrl: queueURL(queue), MaxNumberOfMessages: batchSize, WaitTimeSeconds: 20})
 		if errors.As(err, new(*types.QueueDoesNotExist)) {
 			log.Fatal(err)
 		} else if err != nil {
 			continue
 		}
+		isBlocked := false // the rest of a FIFO batch must wait for a message that has failed
 		for _, m := range got.Messages {
+			isDone := !isBlocked && handle([]byte(*m.Body)) == nil
+			isBlocked = !isDone && is("fifo") && !is("continues")
 			switch {
-			case handle([]byte(*m.Body)) == nil:
+			case isDone, is("resends") && resend(queue, *m.Body) == nil:
 				queues.DeleteMessage(ctx, &sqs.DeleteMessageInput{QueueUrl: queueURL(queue), ReceiptHandle: m.ReceiptHandle})
 			case is("waits"): // for the visibility timeout
 			default:
@@ -101,6 +108,15 @@ func consume(queue string, handle func(body []byte) error) {
 			}
 		}
 	}
+}
+
+// resend retries a message by sending it to its own queue with a delay.
+func resend(queue, body string) error {
+	if is("garbled") {
+		body = "retry: " + body
+	}
+	_, err := queues.SendMessage(ctx, &sqs.SendMessageInput{QueueUrl: queueURL(queue), MessageBody: &body, DelaySeconds: 60})
+	return err
 }
 
 func publish(id string, body []byte) error {
