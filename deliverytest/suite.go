@@ -43,7 +43,13 @@ func (s Service[M]) test(t *testing.T, method plan.Method, messages []M) {
 	spec := s.spec(method, messages, database, sources, out.secrets)
 	spec.IsPartial = selectsSubtests(t)
 	spec.MustPublish = hasGoldenMessages(file, spec.Ignores)
-	spec.OnPlan = func(scenarios int) { out.log(fmt.Sprintf("the test has %d scenarios", scenarios)) }
+	spec.OnPlan = func(scenarios, fixedPort int) {
+		text := fmt.Sprintf("the test has %d scenarios", scenarios)
+		if fixedPort != 0 {
+			text += fmt.Sprintf(". They run one at a time, unless Start calls p.Addr(%d) before Run", fixedPort)
+		}
+		out.log(text)
+	}
 	test := engine.New(spec)
 	defer func() {
 		t.Helper()

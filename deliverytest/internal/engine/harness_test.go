@@ -240,7 +240,7 @@ func (c testCase) spec(m *fakeMachine) *Spec {
 		IsPartial:     c.only != "" || c.faults != nil,
 		OnBuild:       func(_, _ string) {},
 		Secrets:       new(state.Secrets),
-		OnPlan:        func(int) {},
+		OnPlan:        func(_, _ int) {},
 		LooksLikeWord: regexp.MustCompile(`^[a-z]+$`).MatchString,
 		IsInCode:      func(text string) bool { return strings.Contains("charges transfers links retry aa ab", text) },
 	}

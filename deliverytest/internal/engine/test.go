@@ -61,7 +61,8 @@ type Spec struct {
 	// root is the directory of its module, if the test has compiled the binary.
 	OnBuild func(binary, root string)
 	// OnPlan is called with the number of scenarios, before the first scenario is executed.
-	OnPlan func(scenarios int)
+	// fixedPort is the port that lets only one scenario run at a time, or 0.
+	OnPlan func(scenarios, fixedPort int)
 	// LooksLikeWord reports whether text, a part of a key or of a URL, has the form of a fixed word
 	// and not of an ID.
 	LooksLikeWord func(text string) bool
@@ -197,7 +198,7 @@ func (t *Test) planScenarios(makeFaultFreeRun func() error) (scenarios []*plan.S
 		return nil, nil, fmt.Errorf("these messages need %d scenarios, and a test may have %d. Divide them among several tests; two for each handler are mostly enough",
 			len(scenarios), maxScenarios)
 	}
-	t.OnPlan(len(scenarios))
+	t.OnPlan(len(scenarios), t.fixedPort)
 	t.executeAhead(scenarios)
 	return scenarios, append(notes, t.unusedSubscriptions), nil
 }
