@@ -122,8 +122,8 @@ func (c *client) Expire() {
 	c.ageEntries()
 }
 
-// Leave implements [op.Consumer]. It ignores an error of the server, which the next call of
-// [client.Unacknowledged] meets too.
+// Leave implements [op.Consumer]. It does not age the pending entries of streams, since a restart may be
+// quick. It ignores an error of the server, which the next call of [client.Unacknowledged] meets too.
 func (c *client) Leave() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -131,7 +131,6 @@ func (c *client) Leave() {
 		return
 	}
 	c.endLeases()
-	c.ageEntries()
 	c.hasLeft = true
 	c.wake()
 }

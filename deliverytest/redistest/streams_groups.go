@@ -57,6 +57,9 @@ type streamReader struct {
 
 	// agings counts how often the test has aged the process's pending entries.
 	agings int
+
+	// hasStarted is true once the process has asked for new entries.
+	hasStarted bool
 }
 
 // streamAt returns the record of the stream with the key k. From now on, k is no part of the final state.
@@ -225,9 +228,13 @@ func (c *client) unfinishedEntry() (string, error) {
 const aging = time.Hour + 7*time.Minute
 
 // ageEntries adds [aging] to the idle time of the process's pending entries, so that a consumer can claim
-// them. The entries stay with their consumers, and their delivery counts do not change.
+// them. The entries stay with their consumers, and their delivery counts do not change. No time passes
+// while the process starts, so that a slow start does not help a consumer that claims only then.
 func (c *client) ageEntries() error {
-	for _, g := range c.groups {
+	if !c.reader.hasStarted {
+		return nil
+	}
+	for _, g := range c.reader.groups {
 		pending, _, err := c.describe(g)
 		if err != nil {
 			return err

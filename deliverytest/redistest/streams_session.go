@@ -176,6 +176,7 @@ func (s *session) readOnce(r groupRead) (value, error) {
 		var entries value
 		var err error
 		if r.cursors[i] == newEntries {
+			s.reader.hasStarted = true
 			entries, err = s.takeUnread(r, g)
 		} else {
 			entries, err = s.reread(r, g, r.cursors[i])

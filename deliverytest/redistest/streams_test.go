@@ -84,6 +84,8 @@ func TestPendingEntries(t *testing.T) {
 	a.client().Leave()
 	b.expect("XREADGROUP GROUP g b STREAMS s >", "nil")
 	b.expectUnacknowledged("claim or reread the entry that a stopped consumer has left pending in the stream s")
+	b.expect(claim, "[]") // The restart has been quick.
+	b.client().Expire()
 	if got := b.send("XPENDING s g - + 9"); !regexp.MustCompile(`^\[\[` + id + ` a \d{7} 1\]\]$`).MatchString(got) {
 		t.Errorf("the pending entries are %s, want one of a, an hour old, and delivered once", got)
 	}

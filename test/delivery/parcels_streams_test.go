@@ -1,7 +1,9 @@
 package delivery
 
 import (
+	"strings"
 	"testing"
+	"time"
 
 	"github.com/deliverylint/deliverylint/deliverytest/redistest"
 )
@@ -9,12 +11,17 @@ import (
 var parcelsOnStreams = parcelsBroker{
 	name: "streams",
 	test: func(variant string) func(*testing.T) {
-		return testParcels(variant, parcelsService("streams", variant, redistest.Streams, redistest.EntrySender), func(body string) redistest.Entry {
+		s := parcelsService("streams", variant, redistest.Streams, redistest.EntrySender)
+		if strings.Contains(variant, "claims") {
+			s.Timeout = 8 * time.Second // only a timeout shows these flaws
+		}
+		return testParcels(variant, s, func(body string) redistest.Entry {
 			return redistest.Entry{Stream: "scans", Fields: map[string]string{"scan": body}}
 		})
 	},
 	own: []parcelsVariant{
-		{"never-claims", "^message_1$/^crash_at_COMMIT", `does not claim or reread the entry that a stopped consumer has left pending in the stream scans`},
+		{"never-claims", "^message_1$/^crash_at_COMMIT", `does not claim or reread the entry that a stopped consumer has left pending in the stream scans.*XAUTOCLAIM`},
+		{"claims-once", "^message_1$/^crash_at_COMMIT", `does not claim or reread`},
 		{"keeps-its-name", unlessLong("^message_1$/^crash_at_COMMIT"), ""},
 		{"noack", "^message_1$/^crash_at_COMMIT", `parcels.scans[^:]*: got 0, want 1`},
 	},

@@ -228,17 +228,26 @@ func (r *run) checkTime(c *call, multiple time.Duration) error {
 	return s.checkTime(c, multiple)
 }
 
-// whyStuck returns a sentence to append to the message of a timeout, which names the likely reason:
-// a server's own diagnosis, a crash, a database lock or an outage. If none of these applies, it
-// returns otherwise, or "" if no process has been given a message yet. The caller must not hold
-// run.mu.
-func (r *run) whyStuck(otherwise string) string {
+// diagnosis returns a sentence to append to an error, with a server's own explanation of why its client
+// makes no progress, or "". The caller must not hold run.mu.
+func (r *run) diagnosis() string {
 	for _, server := range r.all() {
 		if d, ok := server.(op.Diagnoser); ok {
 			if why := d.WhyStuck(); why != "" {
 				return ". " + why
 			}
 		}
+	}
+	return ""
+}
+
+// whyStuck returns a sentence to append to the message of a timeout, which names the likely reason:
+// a server's own diagnosis, a crash, a database lock or an outage. If none of these applies, it
+// returns otherwise, or "" if no process has been given a message yet. The caller must not hold
+// run.mu.
+func (r *run) whyStuck(otherwise string) string {
+	if why := r.diagnosis(); why != "" {
+		return why
 	}
 	r.mu.Lock()
 	p := r.turn

@@ -515,6 +515,7 @@ func (prog *program) checkTime(c *call, multiple time.Duration) error {
 		if w.Delivery.Log != "" {
 			text += ". The commit of a later message would cover it"
 		}
+		text += prog.diagnosis()
 		if !hasClue {
 			text += ". If it waits longer on purpose, raise Timeout"
 		}

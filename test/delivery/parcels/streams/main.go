@@ -19,6 +19,8 @@ var (
 	client   = redis.NewClient(&redis.Options{Addr: parcels.Address})
 	consumer = fmt.Sprint("parcels-", os.Getpid())
 	ctx      = context.Background()
+	// claims is true if the consumer is going to claim abandoned entries.
+	claims = parcels.Variant != "never-claims" && parcels.Variant != "keeps-its-name"
 )
 
 func main() {
@@ -50,8 +52,8 @@ func main() {
 // next returns the consumer's own pending entries, or else those that another consumer has abandoned, or else new ones.
 func next() ([]redis.XMessage, error) {
 	entries, err := read("0")
-	claims := parcels.Variant != "never-claims" && parcels.Variant != "keeps-its-name"
 	if err == nil && len(entries) == 0 && claims {
+		claims = parcels.Variant != "claims-once"
 		entries, _, err = client.XAutoClaim(ctx, &redis.XAutoClaimArgs{Stream: stream, Group: group, Consumer: consumer, MinIdle: 5 * time.Minute, Start: "0"}).Result()
 	}
 	if err == nil && len(entries) == 0 {
