@@ -187,7 +187,8 @@ func TestMissedTask(t *testing.T) {
 	p.link.Interrupt(0)
 	for range 2 { // The link rejects the first new connection.
 		var err error
-		if p.conn, err = dial("tcp", p.link.Addr()); err != nil {
+		p.conn, err = dial("tcp", p.link.Addr())
+		if err != nil {
 			t.Fatal(err)
 		}
 		t.Cleanup(p.conn.close)

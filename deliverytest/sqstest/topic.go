@@ -106,7 +106,8 @@ func (c *client) preparePublishes(name string, forms ...url.Values) (t *topic, p
 		for _, entry := range members(form, "MessageAttributes.entry") {
 			a := attribute{DataType: entry.Get("Value.DataType"), StringValue: entry.Get("Value.StringValue")}
 			if entry.Has("Value.BinaryValue") {
-				if a.BinaryValue, err = base64.StdEncoding.DecodeString(entry.Get("Value.BinaryValue")); err != nil {
+				a.BinaryValue, err = base64.StdEncoding.DecodeString(entry.Get("Value.BinaryValue"))
+				if err != nil {
 					return nil, nil, invalid("InvalidParameter", "The attribute %s is not in base64", entry.Get("Name"))
 				}
 			}

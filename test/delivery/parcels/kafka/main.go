@@ -20,7 +20,8 @@ func main() {
 	for parcels.Running.Err() == nil {
 		for _, record := range client.PollFetches(parcels.Running).Records() {
 			for handle(record.Value) != nil {
-				if time.Sleep(100 * time.Millisecond); parcels.Running.Err() != nil {
+				time.Sleep(100 * time.Millisecond)
+				if parcels.Running.Err() != nil {
 					return
 				}
 			}
