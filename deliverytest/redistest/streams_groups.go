@@ -31,9 +31,15 @@ type stream struct {
 	// group, but that the proxy has not passed on to a process yet.
 	unread map[string][]string
 
+	// users holds the process that has last read the stream as each consumer.
+	users map[member]*client
+
 	// isSeeded is true if [Seed] has created the stream, so that each run must start with a copy.
 	isSeeded bool
 }
+
+// A member identifies a consumer of a stream by the name of its group and its own name.
+type member struct{ group, consumer string }
 
 // A sentEntry is an entry that the test has sent.
 type sentEntry struct {
@@ -65,7 +71,7 @@ type streamReader struct {
 // streamAt returns the record of the stream with the key k. From now on, k is no part of the final state.
 func (s *server) streamAt(k key) *stream {
 	if s.streams[k] == nil {
-		s.streams[k] = &stream{routings: map[string]routing{}, unread: map[string][]string{}}
+		s.streams[k] = &stream{routings: map[string]routing{}, unread: map[string][]string{}, users: map[member]*client{}}
 	}
 	return s.streams[k]
 }

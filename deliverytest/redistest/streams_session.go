@@ -63,16 +63,43 @@ func (r request) streamResponses(reply value) (responses []op.Response) {
 // consume handles c, a command with the role consume.
 func (s *session) consume(c cmd) (err error) {
 	var reply value
-	if c.verb == "XREADGROUP" {
+	switch c.verb {
+	case "XREADGROUP":
 		r, _ := c.groupRead()
 		reply, err = s.readGroups(r)
-	} else {
+	case "XINFO":
+		reply, err = s.listConsumers(c)
+	default:
 		reply, err = s.inspectPending(c)
 	}
 	if err == nil {
 		s.reply(reply)
 	}
 	return err
+}
+
+// listConsumers runs c, which is an XINFO CONSUMERS, and returns the client's reply. Once the test has aged
+// the pending entries, the consumers of ended processes have been idle for as long.
+func (s *session) listConsumers(c cmd) (value, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	reply, err := s.runUnrecorded(c.words)
+	if err != nil || s.reader.agings == 0 {
+		return reply, err
+	}
+	for _, consumer := range reply.items {
+		fields := consumer.items // names and values, beginning with the consumer's name
+		if user := s.streamAt(c.group.stream).users[member{c.group.name, fields[1].text}]; user == nil || !user.hasLeft {
+			continue
+		}
+		for i := 0; i < len(fields); i += 2 {
+			if name := fields[i].text; name == "idle" || name == "inactive" {
+				idle, _ := strconv.ParseInt(fields[i+1].text, 10, 64)
+				fields[i+1].text = strconv.FormatInt(idle+aging.Milliseconds(), 10)
+			}
+		}
+	}
+	return reply, nil
 }
 
 // inspectPending runs c, which is an XPENDING, an XCLAIM or an XAUTOCLAIM, and returns the client's reply.
@@ -168,6 +195,7 @@ func (s *session) readOnce(r groupRead) (value, error) {
 		}
 		s.joins(g)
 		st := s.streamAt(g.stream)
+		st.users[member{g.name, r.consumer}] = s.client
 		for _, entry := range entriesOf(fetched) {
 			st.unread[g.name] = append(st.unread[g.name], idOf(&entry).text)
 		}

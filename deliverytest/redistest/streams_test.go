@@ -89,6 +89,9 @@ func TestPendingEntries(t *testing.T) {
 	if got := b.send("XPENDING s g - + 9"); !regexp.MustCompile(`^\[\[` + id + ` a \d{7} 1\]\]$`).MatchString(got) {
 		t.Errorf("the pending entries are %s, want one of a, an hour old, and delivered once", got)
 	}
+	if got := b.send("XINFO CONSUMERS s g"); !regexp.MustCompile(`name a pending 1 idle \d{7}\b.*name b pending 0 idle \d{1,5}\b`).MatchString(got) {
+		t.Errorf("the consumers are %s, want only a to be idle for an hour", got)
+	}
 	if !strings.Contains(s.WhyStuck(), "XAUTOCLAIM") {
 		t.Errorf("the hint is %q", s.WhyStuck())
 	}

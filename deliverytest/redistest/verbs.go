@@ -39,7 +39,8 @@ const (
 	// acknowledge is the role of XACK.
 	acknowledge
 
-	// consume is the role of a command that reads or claims the entries of a consumer group.
+	// consume is the role of a command that reads or claims the entries of a consumer group, or lists its
+	// consumers.
 	consume
 
 	// manage is the role of a command that changes a stream and gets no fault, such as XGROUP or XDEL.
@@ -113,6 +114,8 @@ func (s *server) parse(words []string, db int, addr *net.TCPAddr) (c cmd, err er
 	switch other := substitute(words, addr); {
 	case s.hasStreams.Load() && streamRoles[c.verb] != housekeeping:
 		c = c.asStreamCommand()
+	case s.hasStreams.Load() && c.verb == "XINFO" && len(words) == 4 && strings.EqualFold(words[1], "CONSUMERS"):
+		c.role, c.group = consume, group{key{db, words[2]}, words[3]}
 	case slices.Contains(groupVerbs, c.verb):
 		c = c.refused(fmt.Sprintf(needsStreams, c.verb))
 	case slices.Contains(brokerVerbs, c.verb):
