@@ -52,7 +52,9 @@ func invalid(code, format string, args ...any) *apiError {
 }
 
 var (
-	errInjected = &apiError{status: http.StatusInternalServerError, code: "InternalError", message: op.InjectedFailure}
+	// errInjected has a status of a server's error that the SDK does not retry. With the status 500, the
+	// SDK's next attempt would succeed, and the service's code would never see the failure.
+	errInjected = &apiError{status: http.StatusInsufficientStorage, code: "InternalError", message: op.InjectedFailure}
 	errNoTopic  = &apiError{status: http.StatusNotFound, code: "NotFound", message: "Topic does not exist"}
 	errNoQueue  = &apiError{
 		http.StatusBadRequest, "QueueDoesNotExist", "AWS.SimpleQueueService.NonExistentQueue", "The specified queue does not exist",

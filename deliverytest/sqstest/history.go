@@ -30,6 +30,15 @@ type deduplicationKey struct {
 	id    string
 }
 
+// keyOf returns the key by which the FIFO queue or topic d recognizes a duplicate of m.
+func (d *destination) keyOf(m *content) deduplicationKey {
+	key := deduplicationKey{destination: arnOf(d.service, d.name), id: m.deduplicationID}
+	if d.attributes["DeduplicationScope"] == "messageGroup" || d.attributes["FifoThroughputScope"] == "MessageGroup" {
+		key.group = m.group
+	}
+	return key
+}
+
 func newHistory() *history {
 	return &history{firsts: map[deduplicationKey]*content{}, injected: map[string][]copyInQueue{}}
 }

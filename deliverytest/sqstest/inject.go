@@ -65,6 +65,9 @@ func (s *server) inject(m Message, body string) (missing string, err error) {
 	for _, c := range copies {
 		if q := s.queues[c.queue]; q != nil {
 			q.add(&message{content: c.content})
+			if q.isFIFO() {
+				s.history.first(q.keyOf(c.content), c.content) // The queue drops a retry with the same ID.
+			}
 			isRead = isRead || q.isRead
 		}
 	}

@@ -149,11 +149,8 @@ func (s *server) store(d *destination, p *publish, isStopped bool) (first *conte
 		return nil, err
 	}
 	if d.isFIFO() {
-		key := deduplicationKey{destination: arnOf(d.service, d.name), id: p.deduplicationID}
-		if d.attributes["DeduplicationScope"] == "messageGroup" || d.attributes["FifoThroughputScope"] == "MessageGroup" {
-			key.group = p.group
-		}
-		if first := s.history.first(key, p.content); first != p.content {
+		first := s.history.first(d.keyOf(p.content), p.content)
+		if first != p.content {
 			return first, nil
 		}
 	}

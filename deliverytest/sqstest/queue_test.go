@@ -144,6 +144,20 @@ func TestDeduplication(t *testing.T) {
 	}
 }
 
+// A consumer retries the test's message with the deduplication ID that it has received.
+func TestRetryWithSameID(t *testing.T) {
+	f := newFixture(t)
+	f.queue("q.fifo")
+	f.expect("q.fifo", 10, "")
+	_, err := f.inject(Message{Queue: "q.fifo", Group: "g", DeduplicationID: "1"}, "a")
+	f.check(err)
+	f.delete("q.fifo", f.expect("q.fifo", 10, "a")[0])
+	for _, id := range []string{"1", "2"} {
+		f.do("SendMessage", "q.fifo", object{"MessageBody": "retry" + id, "MessageGroupId": "g", "MessageDeduplicationId": id})
+	}
+	f.expect("q.fifo", 10, "retry2")
+}
+
 func TestDeduplicationScope(t *testing.T) {
 	for scope, want := range map[string]string{"queue": "a", "messageGroup": "a b"} {
 		f := newFixture(t)

@@ -26,7 +26,7 @@
 //
 // # Faults and timing
 //
-// A send that fails gets the status 500, which the SDK retries by itself. Each entry of a batch is an
+// A send that fails gets the status 507, which aws-sdk-go-v2 does not retry. Each entry of a batch is an
 // operation of its own, and an entry that fails is listed in the response's field Failed. In an
 // ambiguous failure, the connection is closed instead of the response. DeleteMessage is the
 // acknowledgement.

@@ -36,7 +36,8 @@ var parcelsOnSQS = parcelsBroker{
 		{"fifo-strict-redrive-waits", unlessLong("(^backlog$|^message_1$)/(unreadable|outage_at_INSERT)"), ""},
 
 		{"resends", "^message_1$/^failure_at_COMMIT", `If it is a retry, add to Ignore instead: "publish:scans"`},
-		{"resends-ignored", "^message_1$/^(failure|outage)_at_(COMMIT|INSERT)", ""},
+		{"resends-ignored", "^message_1$/^((failure|outage)_at_(COMMIT|INSERT)|error_path)", ""},
+		{"resends-ignored-careless", "^message_1$/^error_path", `publish scans fails too.*parcels.scans[^:]*: got 0, want 1`},
 		{"resends-ignored-garbled", "^message_1$/^failure_at_COMMIT", `parcels.scans[^:]*: got 0, want 1`},
 
 		{"rereads-waits-stopped", unlessLong("^message_1$/^duplicate$"), ""},

@@ -116,6 +116,9 @@ func resend(queue, body string) error {
 		body = "retry: " + body
 	}
 	_, err := queues.SendMessage(ctx, &sqs.SendMessageInput{QueueUrl: queueURL(queue), MessageBody: &body, DelaySeconds: 60})
+	if is("careless") {
+		return nil
+	}
 	return err
 }
 
