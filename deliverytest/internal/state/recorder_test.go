@@ -94,6 +94,7 @@ func TestGoldenFileHolds(t *testing.T) {
 		"a month":            {format("2006-01", 0, 0, 0), fixed("2020-01")},
 		"a date in words":    {format("on Jan 2, 2006", 0, 0, 0), format("by Jan 2, 2006", 0, 0, 0)},
 		"a time in words":    {format("on Jan 2, 2006 at 3:04 PM.", 0, 0, 0), format("on Jan 2, 2006 at 3:04 PM!", 0, 0, 0)},
+		"a time first":       {format("3:04 PM on Jan 2, 2006", 0, 0, 0), format("3:04 PM by Jan 2, 2006", 0, 0, 0)},
 		"a time in Germany":  {format("am 02.01.2006 15:04:05", 0, 0, 0), format("ab 02.01.2006 15:04:05", 0, 0, 0)},
 		"a date in HTTP":     {format(time.RFC1123, 0, 0, 0), fixed("")},
 	} {
