@@ -199,6 +199,26 @@ func TestShiftedTimes(t *testing.T) {
 	}
 }
 
+// A delayed duplicate sets the expiry of its row again. The other row keeps its shifted expiry.
+func TestRenewedTimeBesideShiftedTime(t *testing.T) {
+	const by = 50*time.Minute + 13*time.Second
+	rows := func(ann, bob string) Snapshot {
+		return of(`t {"id": "ann", "v": `+ann+`}`, `t {"id": "bob", "v": `+bob+`}`)
+	}
+	ph := NewPlaceholders(nil, "")
+	ph.Learn([]Snapshot{rows(at(0, day), at(0, day)).At(clockOf(0))}, []Snapshot{rows(at(1, day), at(1, day)).At(clockOf(1))})
+	c := clockOf(2)
+	c.Shifts = []time.Duration{by}
+	ann := at(2, day-by)
+	for _, bob := range []string{ann, at(2, day-by+time.Millisecond)} {
+		for renewed, want := range map[string]string{at(2, day): "", at(2, 2*day): "t.v"} {
+			if got := names(ph.Diff(rows(ann, bob).At(c), rows(ann, renewed).At(c))); got != want {
+				t.Errorf("%s after %s: got %q, want %q", renewed, bob, got, want)
+			}
+		}
+	}
+}
+
 func TestRows(t *testing.T) {
 	text := func(id int, v string) Snapshot { return of(fmt.Sprintf(`t {"id": %d, "v": %q}`, id, v)) }
 	balance := func(n string) Snapshot { return of(`-t {"k": 1, "v": 9000}`, `t {"k": 1, "v": `+n+"}") }

@@ -216,26 +216,15 @@ func offsetOf(placeholder string) (offset time.Duration, form string, ok bool) {
 // such as <now+30d>, by which it is compared. Times in the same field get the same placeholder if
 // their ranges of possible offsets overlap.
 func matchTimes(want, got []splitEntry) {
-	sides := map[string]*[2][]*part{}
-	for side, rows := range [][]splitEntry{want, got} {
-		for _, r := range rows {
-			r.each(func(field string, p *part) {
-				if p.isTime() {
-					if sides[field] == nil {
-						sides[field] = new([2][]*part)
-					}
-					sides[field][side] = append(sides[field][side], p)
-				}
-			})
+	// If want has been shifted too, a time that the service has set again must be paired with its own
+	// earlier value, and not with the time of a row that has not changed. So changed rows come first.
+	if slices.ContainsFunc(want, func(r splitEntry) bool { return len(r.Clock.Shifts) > 0 }) {
+		for _, s := range timesByField(rowsNotIn(want, got), rowsNotIn(got, want)) {
+			undoShifts(s)
 		}
 	}
-	for _, s := range sides {
-		for _, p := range s[1] {
-			p.undoShift(s[0])
-		}
-		for _, p := range s[0] {
-			p.undoShift(s[1])
-		}
+	for _, s := range timesByField(want, got) {
+		undoShifts(s)
 		readings := slices.DeleteFunc(slices.Concat(s[0], s[1]), func(p *part) bool { return p.kind != clockTime })
 		slices.SortFunc(readings, func(p, q *part) int { return cmp.Compare(p.offsets.lo, q.offsets.lo) })
 		for len(readings) > 0 {
@@ -249,6 +238,43 @@ func matchTimes(want, got []splitEntry) {
 			}
 			readings = readings[n:]
 		}
+	}
+}
+
+// timesByField returns the times that each field has in want, and then those in got.
+func timesByField(want, got []splitEntry) map[string]*[2][]*part {
+	sides := map[string]*[2][]*part{}
+	for side, rows := range [][]splitEntry{want, got} {
+		for _, r := range rows {
+			r.each(func(field string, p *part) {
+				if p.isTime() {
+					if sides[field] == nil {
+						sides[field] = new([2][]*part)
+					}
+					sides[field][side] = append(sides[field][side], p)
+				}
+			})
+		}
+	}
+	return sides
+}
+
+// rowsNotIn returns the elements of rows that others does not have with exactly the same values.
+func rowsNotIn(rows, others []splitEntry) []splitEntry {
+	has := map[entryKey]bool{}
+	for _, r := range others {
+		has[r.key()] = true
+	}
+	return slices.DeleteFunc(slices.Clone(rows), func(r splitEntry) bool { return has[r.key()] })
+}
+
+// undoShifts calls [part.undoShift] for the times that one field has in two snapshots.
+func undoShifts(sides *[2][]*part) {
+	for _, p := range sides[1] {
+		p.undoShift(sides[0])
+	}
+	for _, p := range sides[0] {
+		p.undoShift(sides[1])
 	}
 }
 
