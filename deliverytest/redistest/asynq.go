@@ -90,8 +90,8 @@ func (t Task) message() (taskMessage, error) {
 		retention: uint64(t.Retention / time.Second),
 	}
 	sum := sha1.Sum(fmt.Appendf(nil, "%q %q %q %q", m.typeName, m.queueName, m.headers, m.payload))
-	sum[6], sum[8] = sum[6]&0x0f|0x50, sum[8]&0x3f|0x80 // the version and the variant of a name-based UUID
-	m.id = cmp.Or(t.ID, fmt.Sprintf("%x-%x-%x-%x-%x", sum[:4], sum[4:6], sum[6:8], sum[8:10], sum[10:16]))
+	const nameBased = 5
+	m.id = cmp.Or(t.ID, op.UUID(sum[:], nameBased))
 	return m, nil
 }
 

@@ -117,10 +117,9 @@ type plainConn struct {
 // Read refuses a client whose first byte begins a TLS handshake. That client has already been greeted
 // in plain text, so its handshake cannot succeed.
 func (c *plainConn) Read(b []byte) (n int, err error) {
-	const handshake = 0x16
 	n, err = c.Conn.Read(b)
 	c.firstRead.Do(func() {
-		if n > 0 && b[0] == handshake {
+		if op.BeginsTLS(b[:n]) {
 			op.RefuseProtocol(c.gate, "a client of the mail server begins with a TLS handshake, which works only on "+
 				"the port 465 in an end-to-end test. Give the client that port, or turn off its implicit TLS")
 			n, err = 0, net.ErrClosed

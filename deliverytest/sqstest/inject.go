@@ -10,6 +10,8 @@ import (
 	"strings"
 	"time"
 	"unicode/utf8"
+
+	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 )
 
 // This file sends the test's messages. Their fields Queue and Topic hold plain names here.
@@ -112,7 +114,7 @@ func (s *server) newCopies(m Message, id string) ([]copyInQueue, error) {
 
 // uuidOf returns a UUID that depends only on text.
 func uuidOf(text string) string {
-	b := sha256.Sum256([]byte(text))
-	b[6], b[8] = b[6]&0x0f|0x40, b[8]&0x3f|0x80
-	return fmt.Sprintf("%x-%x-%x-%x-%x", b[:4], b[4:6], b[6:8], b[8:10], b[10:16])
+	const versionOfAWS = 4
+	sum := sha256.Sum256([]byte(text))
+	return op.UUID(sum[:], versionOfAWS)
 }

@@ -2,7 +2,6 @@ package op
 
 import (
 	"bufio"
-	"bytes"
 	"net"
 )
 
@@ -18,12 +17,18 @@ type buffered struct {
 
 func (b buffered) Read(p []byte) (int, error) { return b.from.Read(p) }
 
-// EndAnyTLS waits for the first byte of a client that speaks first, as in HTTP, and calls [EndTLS] if
-// that byte begins a TLS handshake. The proxy writes plain text to plain, and reads only through from.
-func EndAnyTLS(conn net.Conn) (plain net.Conn, from *bufio.Reader) {
+// BeginsTLS reports whether the first bytes from a client begin a TLS handshake.
+func BeginsTLS(first []byte) bool {
 	const handshake = 0x16
+	return len(first) > 0 && first[0] == handshake
+}
+
+// EndAnyTLS waits for the first byte of a client that speaks first, as in HTTP, and calls [EndTLS] if
+// that byte begins a TLS handshake. The proxy must write to the connection plain, and read only from
+// the reader from, which holds that first byte.
+func EndAnyTLS(conn net.Conn) (plain net.Conn, from *bufio.Reader) {
 	from = bufio.NewReader(conn)
-	if first, _ := from.Peek(1); bytes.Equal(first, []byte{handshake}) {
+	if first, _ := from.Peek(1); BeginsTLS(first) {
 		conn = EndTLS(buffered{conn, from})
 		from = bufio.NewReader(conn)
 	}
