@@ -33,7 +33,8 @@ const (
 	// tasking is the role of a command of the library asynq.
 	tasking
 
-	// produce is the role of XADD if streams are topics. So are the next three roles.
+	// produce is the role of XADD if streams are topics. The roles acknowledge, consume and manage
+	// also occur only then.
 	produce
 
 	// acknowledge is the role of XACK.

@@ -101,9 +101,9 @@ func (p *Process) askBrokers(ask func(op.Consumer) (string, error)) (string, err
 // skipDelay makes the next delayed message for process p due, if the broker of c has one, and returns
 // what p must do for it. The caller must not hold run.mu.
 //
-// A message that has failed more often than the faults explain may be waiting for a lease, as that of a
-// crashed process. The lease would end during the skipped delays, before the broker gives up on the
-// message. So skipDelay then shifts the stored timestamps, once for each delivery.
+// A message that has failed more often than the faults explain may be waiting for a lease, such as
+// the lease of a crashed process. In production, the lease would end during the delays that the test
+// skips. So skipDelay then shifts the stored timestamps, once for each message that the test sends.
 func (p *Process) skipDelay(c op.Consumer) (string, error) {
 	delayer, ok := c.(op.Delayer)
 	if !ok {
@@ -116,7 +116,9 @@ func (p *Process) skipDelay(c op.Consumer) (string, error) {
 	r := p.run
 	r.mu.Lock()
 	w := p.work
-	awaitsLease := !w.hasAwaitedLease && r.faults.IsInjected() && !r.faults.IsDown() && w.requeues > max(1, r.faults.Failures())
+	isFaultOver := r.faults.IsInjected() && !r.faults.IsDown()
+	hasUnexplainedFailure := w.requeues > max(1, r.faults.Failures())
+	awaitsLease := isFaultOver && hasUnexplainedFailure && !w.hasAwaitedLease
 	w.hasAwaitedLease = w.hasAwaitedLease || awaitsLease
 	r.mu.Unlock()
 	if awaitsLease {

@@ -146,8 +146,8 @@ func (t *Test) wrongOrder(scenario *plan.Scenario, e *execution) []state.Differe
 	return reordered
 }
 
-// overtaking returns a difference if e has not ended as the fault-free run did after the message second.
-// e must have the final state of one of the two orders of that message and the one before it.
+// overtaking returns a difference if the message with the index second has taken effect before the
+// previous message in the run e. The final state of e must be right for one order of the two messages.
 func (t *Test) overtaking(second int, e *execution) []state.Difference {
 	differences := t.differencesFrom(t.snapshots[second+1], e)
 	if len(differences) == 0 {

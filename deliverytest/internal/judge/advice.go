@@ -41,6 +41,7 @@ func (j *Judge) advice(g *group) (lines []string) {
 	for _, w := range g.results {
 		switch topic, isTopic := strings.CutPrefix(w.Source, state.TopicPrefix); {
 		case !j.isOnlyAfterFault(w.Difference), isKey(w.Source), strings.HasPrefix(w.Source, state.CallPrefix):
+			// Only a table or a topic that the fault-free run does not write can hold dead letters.
 		case isTopic && slices.Contains(g.OwnTopics, topic):
 			// As a dead letter, the message would be sent again, which would hide a retry that loses it.
 			lines = addNew(lines, fmt.Sprintf("The service consumes that message itself. If it is a retry, add to Ignore instead: %q", w.Source))
@@ -166,10 +167,11 @@ func (j *Judge) usualFix(g *group) fault.Fix {
 	onlyCopiesForPerson := !slices.ContainsFunc(differences, func(d state.Difference) bool {
 		return d.Kind != state.Duplicate || !j.FaultFree.IsForPerson(d.Source)
 	})
-	afterWork := fault.Fix{Text: "acknowledge a message only after its work is stored", Rule: "earlyack"}
+	followsFault := g.family == fault.AnyFault.String() // and not a duplicate or a race
+	ackAfterWork := fault.Fix{Text: "acknowledge a message only after its work is stored", Rule: "earlyack"}
 	switch w := g.results[0]; {
 	case w.name == earlyAck:
-		return afterWork
+		return ackAfterWork
 	case g.refusedKey() != nil:
 		return fault.Fix{Text: "send the same request with each attempt, and to give each other request a key of its own", Rule: "effectunkeyed"}
 	case w.isInconclusive, w.name == string(RareExit):
@@ -182,11 +184,11 @@ func (j *Judge) usualFix(g *group) fault.Fix {
 		return fault.Fix{Text: "send the rows of one key in the order of a sequence, and to stop at the first failure", Rule: "outboxrelay"}
 	case has(isRepeatedCall):
 		return fault.Fix{Text: "send the same idempotency key with each attempt", Rule: "effectunkeyed"}
-	case g.family == fault.AnyFault.String() && onlyCopiesForPerson:
+	case followsFault && onlyCopiesForPerson:
 		return fault.Fix{Text: "accept this copy, since no code can send an email exactly once. " +
 			"Keep the list of faults in that line, so that a copy without any fault still fails the test"}
-	case j.AcksEarly && !g.IsInRelay && g.family == fault.AnyFault.String() && w.IsLacking():
-		return afterWork
+	case followsFault && j.AcksEarly && !g.IsInRelay && w.IsLacking():
+		return ackAfterWork // the broker has not delivered the unfinished message again
 	case g.Kind.MayStall && !has(func(d state.Difference) bool { return !j.isOnlyAfterFault(d) }):
 		return fault.Fix{} // the service has gone on, and has only kept a dead letter or a log
 	case g.Kind.Fix.Text != "":

@@ -238,8 +238,8 @@ type Message struct {
 	// IsDeduplicated is true if the broker drops a later message with the same ID.
 	IsDeduplicated bool
 
-	// IsForPerson is true if a person reads the message, as with an email. Nobody then skips a
-	// duplicate by its ID, and the server does not keep such messages in order.
+	// IsForPerson is true if a person reads the message, as with an email. The reader sees each
+	// duplicate, whatever its ID, and the server does not keep such messages in order.
 	IsForPerson bool
 
 	// HasPartition is true if the broker divides its topics into partitions; see [Partitioner].

@@ -27,9 +27,9 @@ type Backend struct {
 	// Port. An example is sqs.eu-west-1.amazonaws.com:443. IsAt may be nil.
 	IsAt func(host string, port int) bool
 
-	// TLS is the same kind of server on the Port at which clients begin with a TLS handshake, such as
-	// 465 for SMTP, or nil. A protocol in which the server speaks first needs a second proxy for those
-	// clients. TLS must have the same Name, and must be attached together with this Backend.
+	// TLS is a second Backend for the port on which clients begin with a TLS handshake, such as 465 for
+	// SMTP. It is needed only if the server speaks first, since one proxy then cannot tell a client with
+	// TLS from a client without. The two backends must have the same Name, and be attached together.
 	TLS *Backend
 
 	// IsWeb is true for a stubbed HTTP API.

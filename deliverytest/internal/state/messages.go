@@ -51,7 +51,7 @@ const (
 // idOf returns the best kind of ID that the message rows[i] carries. rows is the whole state of a
 // run, and originals is the result of [originalsOf]. A value is an ID only if no different message
 // of the topic has it too. An HTTP call has no ID, since an API recognizes a repeated request only
-// by its idempotency key. Nor has a message for a person.
+// by its idempotency key. An email has no ID either, since its reader sees each copy.
 func (ph *Placeholders) idOf(rows []splitEntry, originals []int, i int) IDKind {
 	message := rows[i]
 	if !strings.HasPrefix(message.Source, TopicPrefix) || message.IsForPerson {
@@ -194,7 +194,7 @@ func (ph *Placeholders) reorderedIf(want, got Snapshot, isSameEntity func(a, b R
 
 // reordered returns a difference for each topic on which got has messages in another order than
 // want, with isSameEntity deciding whether two messages must stay in order. It skips a message that
-// does not occur exactly once in want, and a message for a person.
+// does not occur exactly once in want, and an email; see [Entry.IsForPerson].
 func (ph *Placeholders) reordered(want, got Snapshot, isSameEntity func(a, b Row) bool) (list []Difference) {
 	a, b := ph.split(want), ph.split(got)
 	matchTimes(a, b)

@@ -216,8 +216,9 @@ func offsetOf(placeholder string) (offset time.Duration, form string, ok bool) {
 // such as <now+30d>, by which it is compared. Times in the same field get the same placeholder if
 // their ranges of possible offsets overlap.
 func matchTimes(want, got []splitEntry) {
-	// If want has been shifted too, a time that the service has set again must be paired with its own
-	// earlier value, and not with the time of a row that has not changed. So changed rows come first.
+	// In a delayed duplicate, the times in want have been shifted too. If the duplicate renews the expiry
+	// of Bob's row, that expiry must be paired with Bob's earlier expiry, and not with the expiry in Ann's
+	// unchanged row. So the times in changed rows are paired first.
 	if slices.ContainsFunc(want, func(r splitEntry) bool { return len(r.Clock.Shifts) > 0 }) {
 		for _, s := range timesByField(rowsNotIn(want, got), rowsNotIn(got, want)) {
 			undoShifts(s)
