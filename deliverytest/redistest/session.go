@@ -136,12 +136,11 @@ func (s *session) serve() error {
 // greet returns the reader for the client's commands. If the client starts with a TLS handshake,
 // greet completes the handshake first, and sets s.peer.
 func (s *session) greet() (*bufio.Reader, error) {
-	const handshake = 0x16
 	from := bufio.NewReader(s.socket)
 	switch first, err := from.Peek(1); {
 	case err != nil:
 		return nil, errOver
-	case first[0] != handshake:
+	case !op.BeginsTLS(first):
 		return from, nil
 	}
 	s.peer = op.EndTLS(peeked{s.socket, from})
