@@ -179,14 +179,26 @@ var otherDates = regexp.MustCompile(`(?i)((?:(?:mon|tue|wed|thu|fri|sat|sun)[a-z
 	`(?:(?:(?:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*|Q[1-4])[ ,./-]+(?:\d\d?,? )?)?)` +
 	`(\d*20\d\d)((?:0[1-9]|1[0-2])?(?:[./-][QW]?\d\d?\b){0,2}(?:,? \d\d?:\d\d\b)?\d*)`)
 
-// timeOfDay matches a time such as "15:04:05" or "3:04 PM".
-var timeOfDay = regexp.MustCompile(`(?i)\b\d\d?:\d\d(?::\d\d)?(?: ?[AP]M)?\b`)
+const (
+	// timeOfDayForm is the regular expression for a time such as "15:04:05" or "3:04 PM".
+	timeOfDayForm = `\b\d\d?:\d\d(?::\d\d)?(?i: ?[AP]M)?\b`
+	// linkForm is the regular expression for the words between a date and its time, such as " at ".
+	linkForm = `[\pL, ]{1,10}`
+)
+
+var (
+	// timeOfDay matches [timeOfDayForm].
+	timeOfDay = regexp.MustCompile(timeOfDayForm)
+	// dateWithTime matches one of [otherDates] with its time of day, such as "3:04 PM on Jan 5, 2027".
+	dateWithTime = regexp.MustCompile(
+		timeOfDayForm + linkForm + "(?:" + otherDates.String() + ")|(?:" + otherDates.String() + ")" + linkForm + timeOfDayForm)
+)
 
 // replaceLooseDates puts placeholders in a JSON literal for dates that cannot be parsed reliably,
 // such as "Jan 5, 2027". It replaces only a date that may be computed from the current time: a date
 // in about the year of the current run or of the golden file, or in the year after. On the day on
 // which the file was written, only the year is replaced, by <year>. On a later day, the whole date
-// is replaced by <date>. In a value with such a date, each time of day is replaced by <time>.
+// is replaced by <date>. The time of day that belongs to such a date is always replaced by <time>.
 func (c calendar) replaceLooseDates(literal string) string {
 	isLater := false
 	for _, zone := range []time.Duration{0, zoneOf(c.then.Ended), zoneOf(c.now.Ended)} {
@@ -197,7 +209,9 @@ func (c calendar) replaceLooseDates(literal string) string {
 	asTime := func(token string) []part { return []part{{kind: fixedTime, text: token}} }
 	for _, p := range splitAt(storedTimes, unquote(literal), asTime) {
 		if p.kind == plain {
-			p.text = timeOfDay.ReplaceAllString(p.text, "<time>")
+			p.text = dateWithTime.ReplaceAllStringFunc(p.text, func(both string) string {
+				return timeOfDay.ReplaceAllString(both, "<time>")
+			})
 			p.text = otherDates.ReplaceAllStringFunc(p.text, func(date string) string {
 				m := otherDates.FindStringSubmatch(date)
 				year, _ := strconv.Atoi(m[2])

@@ -74,6 +74,9 @@ func TestGoldenFileHolds(t *testing.T) {
 			return time.Date(now.Year(), now.Month()+time.Month(months), day, 0, 0, 0, 0, now.Location()).Format(time.RFC3339)
 		}
 	}
+	doorsAt := func(clock string) f {
+		return func(now time.Time) string { return "Doors open at " + clock + ". Sent " + now.Format("Jan 2, 2006") }
+	}
 	const local = "2006-01-02T15:04:05.999999"
 	for name, test := range map[string]struct{ right, edited f }{
 		"a fixed date":       {fixed("2026-03-03"), fixed("2026-02-04")},
@@ -95,6 +98,8 @@ func TestGoldenFileHolds(t *testing.T) {
 		"a date in words":    {format("on Jan 2, 2006", 0, 0, 0), format("by Jan 2, 2006", 0, 0, 0)},
 		"a time in words":    {format("on Jan 2, 2006 at 3:04 PM.", 0, 0, 0), format("on Jan 2, 2006 at 3:04 PM!", 0, 0, 0)},
 		"a time first":       {format("3:04 PM on Jan 2, 2006", 0, 0, 0), format("3:04 PM by Jan 2, 2006", 0, 0, 0)},
+		"a time in a zone":   {format("3:04 PM EST on Jan 2, 2006", 0, 0, 0), format("3:04 PM CET on Jan 2, 2006", 0, 0, 0)},
+		"another time":       {doorsAt("19:30"), doorsAt("18:30")},
 		"a time in Germany":  {format("am 02.01.2006 15:04:05", 0, 0, 0), format("ab 02.01.2006 15:04:05", 0, 0, 0)},
 		"a date in HTTP":     {format(time.RFC1123, 0, 0, 0), fixed("")},
 	} {
