@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"testing"
 
 	"github.com/deliverylint/deliverylint/deliverytest"
@@ -107,10 +106,9 @@ func TestParcels(t *testing.T) {
 			t.Parallel()
 			env := []string{postgres, moduleSetting(t)}
 			if b.start != nil {
-				env = slices.Clip(append(env, b.start(t)))
+				env = append(env, b.start(t))
 			}
-			// The cases start together. With an empty build cache, each would compile all packages.
-			child{name: b.name + " right", only: "recorded", dir: t.TempDir(), env: append(env, record)}.expect(t, "")
+			fillBuildCache(t, b.name+" right", env...)
 			runCases(t, b.cases(), isLong, env...)
 		})
 	}

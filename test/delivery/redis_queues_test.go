@@ -19,8 +19,7 @@ func TestQueuesInRedis(t *testing.T) {
 	t.Parallel()
 	_, postgres := server(t)
 	env := []string{postgres, moduleSetting(t)}
-	// The cases start together. With an empty build cache, each would compile all packages.
-	child{name: "asynq right", only: "recorded", dir: t.TempDir(), env: append(env, record)}.expect(t, "")
+	fillBuildCache(t, "asynq right", env...)
 	runCases(t, redisQueueCases(), isLong, env...)
 }
 
