@@ -25,6 +25,7 @@ import (
 
 // A DedupeKey is a value by which a flow may recognize a duplicate.
 type DedupeKey struct {
+	// Key has only what [extractor.addParts] sets.
 	Key
 	// Subject names the operation that uses it, and Path leads to that.
 	Subject string
@@ -70,6 +71,7 @@ const (
 // dedupeKeys returns the keys of the flow, once the sequels of its steps are set.
 func (b *builder) dedupeKeys() (keys []DedupeKey) {
 	indexOf := map[string]int{}
+	keyTests := levelCache[[]keyTest]{compute: b.keyTestsAt}
 	for _, o := range slices.Concat(b.steps, b.ends) {
 		switch {
 		case o.effect == nil, o.Role == outbox:
@@ -81,23 +83,39 @@ func (b *builder) dedupeKeys() (keys []DedupeKey) {
 		if !o.Role.isEffect() && o.Role != ack || o.Auxiliary {
 			continue
 		}
-		for level, c := range o.path {
-			for _, test := range memo.Get(&b.keyTests, c, b.keyTestsBefore) {
-				path := slices.Concat(o.path[:level], test)
-				if o.Role == work && test[0].Node.DataResult { // it may be a cache, whose hit spares the call
+		for _, tests := range keyTests.along(o.path) {
+			for _, t := range tests {
+				if o.Role == work && t.local[0].Node.DataResult { // it may be a cache, whose hit spares the call
 					continue
 				}
-				id := settlement.PathKey(path)
-				if _, isSeen := indexOf[id]; !isSeen {
-					keys, indexOf[id] = append(keys, b.keyOfAccess(path)), len(keys)
+				i, isSeen := indexOf[t.id]
+				if !isSeen {
+					i = len(keys)
+					keys, indexOf[t.id] = append(keys, b.keyOfAccess(t.path)), i
 				}
-				if k := &keys[indexOf[id]]; k.Purpose != dedupes && b.isHandled(path) && b.marksMessage(path, test, k.Key, o) {
+				if k := &keys[i]; k.Purpose != dedupes && t.isHandled && b.marksMessage(t.path, t.local, k.Key, o) {
 					k.Purpose = dedupes
 				}
 			}
 		}
 	}
 	return keys
+}
+
+// A keyTest is a lookup or claim of a key, at the end of path.
+type keyTest struct {
+	// local is the part of path that starts in the function which acts on the answer.
+	path, local []ir.Call
+	id          string // of path
+	isHandled   bool
+}
+
+// keyTestsAt returns the tests of keys that decide whether the last call of path runs.
+func (x *extractor) keyTestsAt(path []ir.Call) []keyTest {
+	return slicex.Map(memo.Get(&x.keyTests, last(path), x.keyTestsBefore), func(local []ir.Call) keyTest {
+		whole := slices.Concat(path[:len(path)-1], local)
+		return keyTest{whole, local, settlement.PathKey(whole), x.isHandled(whole)}
+	})
 }
 
 // keysOfInsert returns the unique keys that the insert o supplies, and the idempotency key that only a lookup may keep unique.
@@ -282,7 +300,7 @@ func (x *extractor) dedupeKeyAt(path []ir.Call, values ...*ir.Lineage) (k Dedupe
 	var funcs []*ir.Func
 	for _, value := range values {
 		origins := x.values.OriginsAt(path, value)
-		x.addOrigins(&k.Key, origins)
+		x.addParts(&k.Key, origins)
 		funcs = append(funcs, origins.Funcs...)
 		k.Varies |= variationOf(origins, x.isHandled(path))
 		k.Fallbacks += ir.Btoi(origins.HasAlternatives)
@@ -332,7 +350,7 @@ func variationOf(origins valueflow.Origins, isOfMessage bool) (v variation) {
 func (x *extractor) fallbacksIn(f *ir.Func, path []ir.Call, k Key) (count int) {
 	names := slicex.Map(k.Fields, nameOf)
 	isPart := func(value *ir.Lineage) bool {
-		tested := memo.Get(&x.testedOrigins, value, func(value *ir.Lineage) valueflow.Origins { return x.values.OriginsAt([]ir.Call{{Func: f}}, value) })
+		tested := x.originsTestedIn(f, value)
 		isOther := func(o valueflow.Origin) bool { return !slices.Contains(names, nameOf(o)) }
 		return (len(tested.Fields) > 0 || tested.IsPartial && len(names) == 0) && !slices.ContainsFunc(tested.Fields, isOther)
 	}

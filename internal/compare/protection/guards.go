@@ -2,8 +2,10 @@ package protection
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
 	"github.com/deliverylint/deliverylint/internal/base/memo"
@@ -38,72 +40,151 @@ func (g Guard) subject() string {
 }
 
 // A guardSet holds the tests that decide whether one call runs.
+//
+// In a large program, one test may depend on thousands of stored values, and few of them concern a
+// given step. So a set lists candidates, and only those that protect some step are described.
 type guardSet struct {
-	guards            []Guard
+	tests             []*pathTest
+	candidates        []candidate
 	branches, deepest int
-	tested            []string // see Step.DependsOn
+	// tested returns its part of Step.DependsOn.
+	tested func() []string
 }
 
-// setGuards sets the guards of each write. Neighboring steps share those of their common callers.
+// A pathTest is a test in the last function of path.
+type pathTest struct {
+	guard.Test
+	path []ir.Call
+	// reads holds the stored values on which each operand depends, once they have been asked for.
+	reads map[*ir.Lineage][]*valueflow.Read
+	// below holds the tests of the helper whose answer it tests, likewise.
+	below []*pathTest
+}
+
+// newPathTest returns t, which is made in or below the last function of path.
+func newPathTest(t guard.Test, path []ir.Call) *pathTest {
+	return &pathTest{Test: t, path: t.PathFrom(path), reads: map[*ir.Lineage][]*valueflow.Read{}}
+}
+
+// A candidate is a stored value of a test that may be a guard.
+type candidate struct {
+	test    *pathTest
+	read    *valueflow.Read
+	subject *guardSubject
+	guard   *Guard // set on first use
+}
+
+// A guardSubject is a column or row that a guard may test. It remembers whether it protects the last step that has asked.
+type guardSubject struct {
+	table, column, field string
+	askedBy              *occurrence
+	askedIn              *builder // the next builder reuses the occurrence
+	protects             bool
+}
+
+// A storedValue holds what guards need to know of a read.
+type storedValue struct {
+	row, column guardSubject
+	// name is that of the value in Step.DependsOn.
+	name                      string
+	isStateOrVersion, inInbox bool
+}
+
+func (x *extractor) storedValueOf(r *valueflow.Read) *storedValue {
+	v := x.guardedValues[r]
+	if v == nil {
+		table, column := cmp.Or(r.Table, r.Entity), normalize(r.Field)
+		v = &storedValue{
+			row: guardSubject{table: table}, column: guardSubject{table: table, column: column, field: r.Field},
+			name: normalize(cmp.Or(r.Field, table)), isStateOrVersion: isStateOrVersion(column), inInbox: x.isInbox(table),
+		}
+		x.guardedValues[r] = v
+	}
+	return v
+}
+
+// readsOf returns the stored values on which an operand of t depends.
+func (x *extractor) readsOf(t *pathTest, operand *ir.Lineage) []*valueflow.Read {
+	reads, isKnown := t.reads[operand]
+	if !isKnown {
+		reads = x.tests.CanonicalReadsAt(t.path, operand)
+		t.reads[operand] = reads
+	}
+	return reads
+}
+
+// setGuards sets the guards of each write.
 func (b *builder) setGuards() {
-	var previous []ir.Call
-	var levels []*guardSet
+	sets := levelCache[*guardSet]{compute: b.guardsAt}
 	for _, o := range b.steps {
 		if !o.Role.writes() && o.Role != work && !(o.Role == publish && o.Handled) { // an edit elsewhere may give a write another role
 			continue
 		}
-		shared, _ := ir.CommonPrefix(previous, o.path)
-		previous, levels = o.path, levels[:shared]
-		for i := shared; i < len(o.path); i++ {
-			levels = append(levels, b.guardsAt(o.path[:i+1:i+1]))
-		}
 		seen := map[Guard]bool{}
-		for _, set := range levels {
+		for _, set := range sets.along(o.path) {
 			o.Branches += set.branches
 			o.Deepest += set.deepest
-			o.DependsOn = append(o.DependsOn, set.tested...)
-			for _, g := range set.guards {
-				if !seen[g] && b.protects(g, o) {
+			if o.Handled { // only admissions need them
+				o.DependsOn = append(o.DependsOn, set.tested()...)
+			}
+			for i := range set.candidates {
+				c := &set.candidates[i]
+				if !b.protects(c.subject, o) {
+					continue
+				}
+				if g := b.guardOf(c); !seen[g] {
 					o.Guards, seen[g] = append(o.Guards, g), true
 				}
 			}
 		}
-		if o.DependsOn = sorted(o.DependsOn); !o.Handled { // only admissions need them
-			o.DependsOn = nil
-		}
+		o.DependsOn = sorted(o.DependsOn)
 		if slices.ContainsFunc(o.Guards, func(g Guard) bool { return g.Requires.orders() }) {
 			o.Assigned = b.assignedBefore(o.path)
 		}
 	}
 }
 
-// protects reports whether g may keep a duplicate or late message from o.
-func (b *builder) protects(g Guard, o *occurrence) bool {
-	switch {
-	case g.Column == "" && b.isInbox(g.Table):
-		return true
-	case g.Column == "": // a lookup before an insert
-		return o.Handled && o.Verb == verbInsert && g.Table != "" && sameTable(g.Table, o.Target)
+// protects reports whether a test of s may keep a duplicate or late message from o.
+func (b *builder) protects(s *guardSubject, o *occurrence) bool {
+	if s.askedBy == o && s.askedIn == b {
+		return s.protects
 	}
-	return sameTable(g.Table, o.Target) || o.sets(g.Column) && (g.Table == "" || o.Table == "")
+	s.askedBy, s.askedIn = o, b
+	switch {
+	case s.column == "" && b.isInbox(s.table):
+		s.protects = true
+	case s.column == "": // a lookup before an insert
+		s.protects = o.Handled && o.Verb == verbInsert && s.table != "" && sameTable(s.table, o.Target)
+	default:
+		s.protects = sameTable(s.table, o.Target) || (s.table == "" || o.Table == "") && o.sets(s.column)
+	}
+	return s.protects
 }
 
-// guardsAt returns the guards in the last function of path.
+// guardsAt returns the tests in the last function of path.
 func (x *extractor) guardsAt(path []ir.Call) *guardSet {
 	set := &guardSet{}
-	for _, t := range memo.Get(&x.tested, last(path), x.testsBefore) {
-		toTest := t.PathFrom(path)
-		set.branches += ir.Btoi(!x.testsOnlyMessage(toTest, t))
+	for _, test := range memo.Get(&x.tested, last(path), x.testsBefore) {
+		t := newPathTest(test, path)
+		set.branches += ir.Btoi(!x.testsOnlyMessage(t.path, test))
 		set.deepest += ir.Btoi(len(t.Via) == limit.GuardHelpers.Max())
-		set.guards = append(set.guards, x.guardsOf(toTest, t)...)
+		set.tests, set.candidates = append(set.tests, t), x.appendCandidates(set.candidates, t)
+	}
+	set.tested = sync.OnceValue(func() []string { return x.namesTestedBy(set.tests) })
+	return set
+}
+
+// namesTestedBy returns the names of the stored values on which the tests depend.
+func (x *extractor) namesTestedBy(tests []*pathTest) []string {
+	names := map[string]bool{}
+	for _, t := range tests {
 		if t.From != nil && t.Kind != ir.TestsSuccess {
-			for _, r := range x.tests.ReadsAt(toTest, t.From) {
-				set.tested = append(set.tested, normalize(cmp.Or(r.Field, r.Table, r.Entity)))
+			for _, r := range x.readsOf(t, t.From) {
+				names[x.storedValueOf(r).name] = true
 			}
 		}
 	}
-	set.tested = sorted(set.tested)
-	return set
+	return slices.Collect(maps.Keys(names))
 }
 
 // testsBefore returns the tests by which a function decides to make the call c, or what state to pass to it.
@@ -168,62 +249,83 @@ func (x *extractor) prepares(helper *ir.Func, n, later *ir.Node) bool {
 	return later.UsesResultOf(n) || len(x.stateChangesOf(helper)) > 0
 }
 
-// guardsOf returns a guard for each stored value that t, in the last function of path, tests.
-func (x *extractor) guardsOf(path []ir.Call, t guard.Test) (guards []Guard) {
+// appendCandidates adds a candidate for each stored value by which t may recognize a duplicate or late message.
+func (x *extractor) appendCandidates(list []candidate, t *pathTest) []candidate {
 	if t.From == nil || t.Kind == ir.TestsSuccess && (t.Side < 0 || t.Outcome(t.Side) != ir.Yes) {
-		return nil
+		return list
 	}
-	reads := x.tests.ReadsAt(path, t.From)
+	reads := x.readsOf(t, t.From)
+	testsRow := t.TestsError() || t.Kind == ir.TestsPresence && hasSeveralFields(reads)
+	comparesWithMessage := t.ComparesTimes && x.values.At(t.path, t.From).Has(ir.FromMessage)
 	for _, r := range reads {
-		g := Guard{Table: cmp.Or(r.Table, r.Entity), At: x.place(t.Func, t.Pos), Delegated: x.guards.Delegates(t)}
-		switch column := normalize(r.Field); {
+		v := x.storedValueOf(r)
+		subject := &v.row
+		switch {
 		case r.Statement != nil && r.Statement.Writes: // the outcome of a write is among its sequels
 			continue
-		case t.TestsError(), t.Kind == ir.TestsPresence && hasSeveralFields(reads): // the whole row
-		case isStateOrVersion(column), t.ComparesTimes && x.values.At(path, t.From).Has(ir.FromMessage):
-			g.Column, g.Field = column, r.Field
-		case column != "" && !x.isInbox(g.Table):
+		case testsRow:
+		case v.isStateOrVersion, comparesWithMessage:
+			subject = &v.column
+		case v.column.column != "" && !v.inInbox:
 			continue
 		}
-		x.describeTest(&g, path, t, r)
-		switch side := x.passingSide(t, g); {
-		case side < 0, g.Column != "" && !x.singlesOut(path, t, r):
-			g.Requires = 0
-		case t.TestsError() && t.Outcome(side) == ir.Yes: // the lookup must have failed
-			g.Requires = -equal
-		case side == 1 && g.Requires != listed:
-			g.Requires = -g.Requires
-		}
-		guards = append(guards, g)
+		list = append(list, candidate{test: t, read: r, subject: subject})
 	}
-	return guards
+	return list
+}
+
+// guardOf describes c.
+func (x *extractor) guardOf(c *candidate) Guard {
+	if c.guard != nil {
+		return *c.guard
+	}
+	t, s := c.test, c.subject
+	g := Guard{Table: s.table, Column: s.column, Field: s.field, At: x.place(t.Func, t.Pos), Delegated: x.guards.Delegates(t.Test)}
+	x.describeTest(&g, t, c.read)
+	switch side := x.passingSide(t.Test, g); {
+	case side < 0, g.Column != "" && !x.singlesOut(t, c.read):
+		g.Requires = 0
+	case t.TestsError() && t.Outcome(side) == ir.Yes: // the lookup must have failed
+		g.Requires = -equal
+	case side == 1 && g.Requires != listed:
+		g.Requires = -g.Requires
+	}
+	c.guard = &g
+	return g
 }
 
 // singlesOut reports whether t or its helper is about the column of r. The answer of a helper that
 // is given a whole row seems to depend on all its columns.
-func (x *extractor) singlesOut(path []ir.Call, t guard.Test, r valueflow.Read) bool {
-	isOnly := func(path []ir.Call, o *ir.Lineage) bool {
-		reads := x.tests.ReadsAt(path, o)
-		isOther := func(other valueflow.Read) bool {
-			return other.Field != r.Field && other.KnownTable().IsLikelyOrBothUnknown(r.KnownTable())
+func (x *extractor) singlesOut(t *pathTest, r *valueflow.Read) bool {
+	isOther := func(other *valueflow.Read) bool {
+		return other.Field != r.Field && other.KnownTable().IsLikelyOrBothUnknown(r.KnownTable())
+	}
+	testsOnlyColumn := func(t *pathTest) bool {
+		if t.From == nil {
+			return false
 		}
+		reads := x.readsOf(t, t.From)
 		return slices.Contains(reads, r) && !slices.ContainsFunc(reads, isOther)
 	}
-	if t.Order != nil || isOnly(path, t.From) {
+	if t.Order != nil || testsOnlyColumn(t) {
 		return true
 	}
-	below := x.guards.TestsBelow(ir.Call{Func: t.Func, Node: t.Func.CallOf(t.Key)})
-	return slices.ContainsFunc(below, func(inner guard.Test) bool { return inner.From != nil && isOnly(inner.PathFrom(path), inner.From) })
+	if t.below == nil {
+		for _, inner := range x.guards.TestsBelow(ir.Call{Func: t.Func, Node: t.Func.CallOf(t.Key)}) {
+			t.below = append(t.below, newPathTest(inner, t.path))
+		}
+	}
+	return slices.ContainsFunc(t.below, testsOnlyColumn)
 }
 
 // describeTest sets what side 0 of t requires of the stored value r.
-func (x *extractor) describeTest(g *Guard, path []ir.Call, t guard.Test, r valueflow.Read) {
-	isIn := func(o *ir.Lineage) bool { return slices.Contains(x.tests.ReadsAt(path, o), r) }
+func (x *extractor) describeTest(g *Guard, t *pathTest, r *valueflow.Read) {
+	isIn := func(o *ir.Lineage) bool { return slices.Contains(x.readsOf(t, o), r) }
 	g.Literal = strings.Join(t.Consts, ",")
 	switch {
 	case t.Order != nil:
 		g.Requires = greater * direction(ir.Btoi(isIn(t.Order.Greater))-ir.Btoi(isIn(t.Order.Less)))
-		g.Operand = x.values.At(path, t.Order.HoldsIf(g.Requires < 0).Greater)
+		g.Operand = x.values.At(t.path, t.Order.HoldsIf(g.Requires < 0).Greater)
 	case t.Op == "" && t.Opaque && len(t.Calls) == 0: // the table may list the legal states or the others
 		g.Requires, g.Literal = listed, "a table"
 	case t.Op == "" && t.Is(ir.TestsBool, ir.TestsPresence):
@@ -287,6 +389,6 @@ func (x *extractor) assignedBefore(path []ir.Call) (fields []string) {
 	return sorted(fields)
 }
 
-func hasSeveralFields(reads []valueflow.Read) bool {
-	return slices.ContainsFunc(reads, func(r valueflow.Read) bool { return r.Field != reads[0].Field })
+func hasSeveralFields(reads []*valueflow.Read) bool {
+	return slices.ContainsFunc(reads, func(r *valueflow.Read) bool { return r.Field != reads[0].Field })
 }

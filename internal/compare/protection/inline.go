@@ -22,17 +22,25 @@ func (b *builder) inline(callers []ir.Call, f *ir.Func) {
 	i, before := len(b.entered), b.size()
 	b.entered, b.sizes = append(b.entered, f), append(b.sizes, 0)
 	for _, c := range memo.Get(&b.calls, f, b.relevantCalls) {
-		b.call(append(callers, c))
+		b.call(append(callers, c.Call), &c)
 	}
 	b.sizes[i] = b.size() - before
 }
 
+// A relevantCall may add to a flow. It holds what is the same on each of the many paths to it.
+type relevantCall struct {
+	ir.Call
+	effects []ir.Effect
+	// callees are those of a path that passes down no function.
+	callees []*ir.Func
+}
+
 // relevantCalls returns the calls of f that may add to a flow, in execution order.
-func (x *extractor) relevantCalls(f *ir.Func) (calls []ir.Call) {
+func (x *extractor) relevantCalls(f *ir.Func) (calls []relevantCall) {
 	for _, block := range cfg.Order(f) {
 		for _, id := range f.Blocks[block].Nodes {
 			if c := (ir.Call{Func: f, Node: f.Nodes[id]}); x.isRelevant(c) {
-				calls = append(calls, c)
+				calls = append(calls, relevantCall{c, x.Recovery.EffectsOf(c), x.calleesAt([]ir.Call{c})})
 			}
 		}
 	}
@@ -89,6 +97,24 @@ func (x *extractor) hasSameCallbacks(f *ir.Func, a, b []ir.Call) bool {
 	})
 }
 
+// A levelCache holds a value for each level of a path. Neighboring steps share those of their common callers.
+type levelCache[V any] struct {
+	// compute returns the value for the last call of a path.
+	compute func(path []ir.Call) V
+	path    []ir.Call
+	values  []V
+}
+
+// along returns the values of the levels of path. They are valid until the next call.
+func (c *levelCache[V]) along(path []ir.Call) []V {
+	shared, _ := ir.CommonPrefix(c.path, path)
+	c.path, c.values = path, c.values[:shared]
+	for end := shared + 1; end <= len(path); end++ {
+		c.values = append(c.values, c.compute(path[:end:end]))
+	}
+	return c.values
+}
+
 func last(path []ir.Call) ir.Call { return path[len(path)-1] }
 
 // includes reports whether path has each call of part.
@@ -96,15 +122,19 @@ func includes(path, part []ir.Call) bool {
 	return !slices.ContainsFunc(part, func(c ir.Call) bool { return !slices.Contains(path, c) })
 }
 
-// call adds the steps of the last call of path.
-func (b *builder) call(path []ir.Call) {
-	c := last(path)
-	effects := b.Recovery.EffectsOf(c)
-	callees := b.calleesAt(path)
-	for _, symbol := range callees {
-		b.inline(path, b.IR.Funcs[symbol])
+// call adds the steps of c, the last call of path.
+func (b *builder) call(path []ir.Call, c *relevantCall) {
+	callees, effects := c.callees, c.effects
+	if valueflow.CalleesDependOnPath(c.Node) {
+		callees = b.calleesAt(path)
 	}
-	if len(callees) == 0 && !b.registers(c) {
+	if c.Node.Static == "" {
+		callees = inServiceOf(path[0].Func, callees)
+	}
+	for _, f := range callees {
+		b.inline(path, f)
+	}
+	if len(callees) == 0 && !b.registers(c.Call) {
 		for _, symbol := range b.callbacksAt(path) {
 			b.inline(path, b.IR.Funcs[symbol])
 		}
@@ -128,21 +158,28 @@ func (b *builder) call(path []ir.Call) {
 
 // calleesAt returns the analyzed functions that the last call of path runs. It omits those
 // that a dispatcher chooses among, which start their own flows.
-func (x *extractor) calleesAt(path []ir.Call) []string {
+func (x *extractor) calleesAt(path []ir.Call) []*ir.Func {
 	n := last(path).Node
-	callees := x.Calls.Resolve(n).Symbols
 	switch {
 	case len(n.Effects) > 0: // the catalog describes the callee
 		return nil
-	case n.Dynamic != nil && n.Static == "":
-		if callees = x.values.CalleesAt(path); len(callees) > 1 {
-			return nil
-		}
+	case n.Dynamic == nil, n.Static != "":
+		return x.IR.Lookup(x.Calls.Resolve(n).Symbols...)
 	}
-	return slices.DeleteFunc(slices.Clone(callees), func(symbol string) bool {
-		f := x.IR.Funcs[symbol]
-		return f == nil || n.Static == "" && !paths.SameService(path[0].Func.Package, f.Package)
-	})
+	callees := x.values.CalleesAt(path)
+	if len(callees) > 1 {
+		return nil
+	}
+	return x.IR.Lookup(callees...)
+}
+
+// inServiceOf returns the functions that may run in the same service as entry.
+func inServiceOf(entry *ir.Func, funcs []*ir.Func) []*ir.Func {
+	isForeign := func(f *ir.Func) bool { return !paths.SameService(entry.Package, f.Package) }
+	if !slices.ContainsFunc(funcs, isForeign) {
+		return funcs
+	}
+	return slices.DeleteFunc(slices.Clone(funcs), isForeign)
 }
 
 // callbacksAt returns the functions that the library call at the end of path is given.

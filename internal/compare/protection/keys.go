@@ -210,31 +210,48 @@ func (x *extractor) partitionColumns(table string) []string {
 // keyAt returns the key that consists of the values at the end of path.
 func (x *extractor) keyAt(path []ir.Call, values ...*ir.Lineage) (k Key) {
 	for _, value := range values {
-		x.addOrigins(&k, x.values.OriginsAt(path, value))
+		origins := x.values.OriginsAt(path, value)
+		x.addParts(&k, origins)
+		x.addClues(&k, origins)
+	}
+	for _, field := range k.Fields {
+		k.Columns = append(k.Columns, x.columnsBeside(field)...)
 	}
 	return k
 }
 
-// addOrigins adds a part to k.
-func (x *extractor) addOrigins(k *Key, origins valueflow.Origins) {
+// addParts adds to the fields and constants of k, and to the functions that compute it.
+func (x *extractor) addParts(k *Key, origins valueflow.Origins) {
 	for _, field := range origins.Fields {
 		if !field.IsStored && catalog.BodyFields.Has(nameOf(field)) { // it holds all the other fields
 			k.IsPartial = true
 		} else if !slices.Contains(k.Fields, field) {
 			k.Fields = append(k.Fields, field)
-			k.Columns = append(k.Columns, x.columnsBeside(field)...)
 		}
 	}
 	k.Consts = sorted(append(k.Consts, origins.Consts...))
 	k.IsGenerated, k.IsPartial = k.IsGenerated || origins.IsGenerated, k.IsPartial || origins.IsPartial
-	k.HasFallback = k.HasFallback || origins.HasAlternatives
-	for _, f := range origins.Funcs {
-		k.Types, k.Results = slicex.AppendNew(k.Types, memo.Get(&x.usedTypes, f, typesUsedBy)...), sorted(append(k.Results, f.Results...))
-		k.HasFallback = k.HasFallback || len(origins.Fields) > 1 && x.asksIfEmpty(f, origins.Fields)
-		if at := x.place(f, f.Pos); at.Editable && !slices.Contains(k.Via, at) {
-			k.Via = append(k.Via, at)
+	k.Via = x.appendPlaces(k.Via, origins.Funcs)
+}
+
+// appendPlaces adds the places of the editable functions that list lacks.
+func (x *extractor) appendPlaces(list []Call, funcs []*ir.Func) []Call {
+	for _, f := range funcs {
+		if at := x.place(f, f.Pos); at.Editable && !slices.Contains(list, at) {
+			list = append(list, at)
 		}
 	}
+	return list
+}
+
+// addClues adds what tells a changed key from one whose fields were renamed, or stand in for each other.
+func (x *extractor) addClues(k *Key, origins valueflow.Origins) {
+	k.HasFallback = k.HasFallback || origins.HasAlternatives
+	for _, f := range origins.Funcs {
+		k.Types, k.Results = append(k.Types, memo.Get(&x.usedTypes, f, typesUsedBy)...), append(k.Results, f.Results...)
+		k.HasFallback = k.HasFallback || len(origins.Fields) > 1 && x.asksIfEmpty(f, origins.Fields)
+	}
+	k.Types, k.Results = sorted(k.Types), sorted(k.Results)
 }
 
 // columnsBeside returns the columns of the table from which field is read, or nil if they are not known.
@@ -275,10 +292,23 @@ func (x *extractor) asksIfEmpty(f *ir.Func, fields []valueflow.Origin) bool {
 		if test == nil || test.Key.IsTracked() || !isEmptyConst(test.Consts) { // the first is the outcome of a call
 			return false
 		}
-		tested := x.values.OriginsAt([]ir.Call{{Func: f}}, test.From).Fields
+		tested := x.originsTestedIn(f, test.From).Fields
 		return slices.ContainsFunc(tested, isKeyField) && !slices.ContainsFunc(tested, func(o valueflow.Origin) bool { return !isKeyField(o) })
 	}
 	return slices.ContainsFunc(f.Blocks, testsField) || f.Any(func(n *ir.Node) bool { return strings.HasPrefix(n.Static, "cmp.Or") })
+}
+
+// A testedValue is the operand of a test in a function.
+type testedValue struct {
+	f     *ir.Func
+	value *ir.Lineage
+}
+
+// originsTestedIn returns the origins of a value that f tests, over all callers of f.
+func (x *extractor) originsTestedIn(f *ir.Func, value *ir.Lineage) valueflow.Origins {
+	return memo.Get(&x.testedOrigins, testedValue{f, value}, func(testedValue) valueflow.Origins {
+		return x.values.OriginsAt([]ir.Call{{Func: f}}, value)
+	})
 }
 
 func isEmptyConst(consts []string) bool {

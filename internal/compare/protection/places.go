@@ -54,7 +54,9 @@ func (x *extractor) startersOf(path []ir.Call) int {
 func (x *extractor) makersOf(o *occurrence) (makers []Call) {
 	via := slices.Concat(o.Identity.Via, o.Partition.Via)
 	if o.isEvent() {
-		via = append(via, x.keyAt(o.path, last(o.path).Node.ArgLineage...).Via...)
+		for _, arg := range last(o.path).Node.ArgLineage {
+			via = x.appendPlaces(via, x.values.OriginsAt(o.path, arg).Funcs)
+		}
 	}
 	callers := slicex.Map(o.path[o.Starters:], func(c ir.Call) *ir.Func { return c.Func })
 	for i := 0; i < len(callers) && len(via) > 0; i++ { // callers grows

@@ -55,13 +55,14 @@ func (x *extractor) isShared(f *ir.Func) bool {
 
 // leavesToOtherFlow reports whether the steps of f, which is called through callers, belong to another flow than this one.
 func (b *builder) leavesToOtherFlow(callers []ir.Call, f *ir.Func) bool {
+	if len(callers) == 0 || !b.isLarge(f) {
+		return false
+	}
 	outer := slices.IndexFunc(callers, func(c ir.Call) bool { return b.isShared(c.Func) })
 	switch {
-	case len(callers) == 0:
-		return false
 	case outer > 0 && b.isShared(f): // the flow of that caller has them
 		b.ownFlows[callers[outer].Func] = true
-	case b.bound == limit.SmallFlowSize && b.isLarge(f): // the budget is spent; an earlier flow has them, or f starts one
+	case b.bound == limit.SmallFlowSize: // the budget is spent; an earlier flow has them, or f starts one
 	default:
 		return false
 	}

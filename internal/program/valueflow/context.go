@@ -85,6 +85,12 @@ func (tr *Tracer) CalleesAt(path []ir.Call) []string {
 	return tr.calleesIn(framesOf(path), path[len(path)-1].Node)
 }
 
+// CalleesDependOnPath reports whether [Tracer.CalleesAt] may differ between two paths to the call n.
+func CalleesDependOnPath(n *ir.Node) bool {
+	v := n.Dynamic.Unwrap()
+	return n.Static == "" && v != nil && (v.Kind == ir.ValueParam || v.Kind == ir.ValueFree)
+}
+
 // calleesIn returns the callees of n in frame fr. A function parameter resolves to
 // the argument of that frame's call.
 func (tr *Tracer) calleesIn(fr *frame, n *ir.Node) []string {

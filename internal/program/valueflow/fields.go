@@ -96,14 +96,24 @@ func (g *Graph) consts(v *flow) []string {
 // ReadsAt returns the reads that o depends on at the end of path.
 func (tr *Tracer) ReadsAt(path []ir.Call, o *ir.Lineage) []Read {
 	return memo.Get(&tr.readLists, tr.traceAt(path, o, allCallers), func(v *flow) (out []Read) {
-		var reads []*markedRead // a Read is large, so the result is not grown
-		tr.graph.eachRead(limit.StoredFlows, func(read *markedRead) { reads = append(reads, read) }, v)
+		reads := tr.graph.readsOf(v)
 		out = slices.Grow(out, len(reads))
 		for _, read := range reads {
-			out = append(out, read.Read)
+			out = append(out, *read)
 		}
 		return slices.Clip(out)
 	})
+}
+
+// CanonicalReadsAt is like ReadsAt for a client that asks about very many paths. It keeps no list, and
+// gives equal reads one address. They must not be modified.
+func (tr *Tracer) CanonicalReadsAt(path []ir.Call, o *ir.Lineage) []*Read {
+	return tr.graph.readsOf(tr.traceAt(path, o, allCallers))
+}
+
+func (g *Graph) readsOf(v *flow) (reads []*Read) {
+	g.eachRead(limit.StoredFlows, func(read *markedRead) { reads = append(reads, &read.Read) }, v)
+	return reads
 }
 
 // ReadsOf returns the reads that o depends on in f, over all callers.

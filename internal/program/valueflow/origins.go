@@ -109,12 +109,15 @@ func (w *originWalk) add(o Origin) {
 	w.Fields = append(w.Fields, o)
 }
 
+func (w *originWalk) hasGivenUp() bool { return len(w.seen) > limit.OriginRefs.Max() }
+
 func (w *originWalk) follow(c *frame, r ir.LineageRef, sel selection) {
 	key := activeRef{c.f, c.node, r}
-	if slices.Contains(w.seen[key], sel) {
+	if w.hasGivenUp() || slices.Contains(w.seen[key], sel) {
 		return
 	}
-	if w.seen[key] = append(w.seen[key], sel); len(w.seen) > limit.OriginRefs.Max() {
+	w.seen[key] = append(w.seen[key], sel)
+	if w.hasGivenUp() {
 		w.IsPartial = true
 		return
 	}
