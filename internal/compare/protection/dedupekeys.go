@@ -112,7 +112,9 @@ type keyTest struct {
 
 // keyTestsAt returns the tests of keys that decide whether the last call of path runs.
 func (x *extractor) keyTestsAt(path []ir.Call) []keyTest {
-	return slicex.Map(memo.Get(&x.keyTests, last(path), x.keyTestsBefore), func(local []ir.Call) keyTest {
+	c := last(path)
+	at := basicBlock{c.Func, cfg.GraphOf(c.Func).BlockOf(c.Node)}
+	return slicex.Map(memo.Get(&x.keyTests, at, x.keyTestsBefore), func(local []ir.Call) keyTest {
 		whole := slices.Concat(path[:len(path)-1], local)
 		return keyTest{whole, local, settlement.PathKey(whole), x.isHandled(whole)}
 	})
@@ -251,9 +253,15 @@ func (x *extractor) isHandled(path []ir.Call) bool {
 	return slices.ContainsFunc(path, func(c ir.Call) bool { return x.IsHandler(c.Func) })
 }
 
-// keyTestsBefore returns the paths, from the function of c, to the lookups and claims of keys that decide whether c runs.
-func (x *extractor) keyTestsBefore(c ir.Call) (found [][]ir.Call) {
-	if !x.Summary.Reach(c.Func.Symbol).Has(ir.AccessesKeys) {
+// A basicBlock is one of the blocks of a function.
+type basicBlock struct {
+	f     *ir.Func
+	index int
+}
+
+// keyTestsBefore returns the paths, from the function of b, to the lookups and claims of keys that decide whether b runs.
+func (x *extractor) keyTestsBefore(b basicBlock) (found [][]ir.Call) {
+	if !x.Summary.Reach(b.f.Symbol).Has(ir.AccessesKeys) {
 		return nil
 	}
 	seen := map[*ir.Node]bool{}
@@ -270,24 +278,44 @@ func (x *extractor) keyTestsBefore(c ir.Call) (found [][]ir.Call) {
 			}
 			return
 		}
-		for _, g := range x.guards.Callees(at.Func, at.Node) {
-			if reach := x.Summary.Reach(g.Symbol); reach.Has(ir.AccessesKeys) && reach&(ir.Publishes|ir.WritesOutbox) == 0 {
-				for n := range g.All() {
-					visit(append(path, ir.Call{Func: g, Node: n}))
-				}
+		for _, g := range x.keyHelpersOf(at) {
+			for _, c := range memo.Get(&x.keyCalls, g, x.callsToKeys) {
+				visit(append(path, c))
 			}
 		}
 	}
-	for _, d := range cfg.GraphOf(c.Func).Decisions(c.Node) {
+	for _, d := range cfg.GraphOf(b.f).DecisionsAt(b.index) {
 		for _, t := range d.CallTests() {
-			n := c.Func.Node(t.Node)
+			n := b.f.Node(t.Node)
 			// The error of a helper that returns nothing else may stand for a duplicate.
 			if n != nil && (guard.TestsResult(d.Block, n) || n.KeyAccess != nil || !n.DataResult && !n.BoolResult) {
-				visit([]ir.Call{{Func: c.Func, Node: n}})
+				visit([]ir.Call{{Func: b.f, Node: n}})
 			}
 		}
 	}
 	return found
+}
+
+// keyHelpersOf returns the callees of c that may test a key on behalf of their caller.
+func (x *extractor) keyHelpersOf(c ir.Call) []*ir.Func {
+	return memo.Get(&x.keyHelpers, c, func(c ir.Call) (helpers []*ir.Func) {
+		for _, g := range x.guards.Callees(c.Func, c.Node) {
+			if reach := x.Summary.Reach(g.Symbol); reach.Has(ir.AccessesKeys) && reach&(ir.Publishes|ir.WritesOutbox) == 0 {
+				helpers = append(helpers, g)
+			}
+		}
+		return helpers
+	})
+}
+
+// callsToKeys returns the nodes of f that access a key, or call a helper that may.
+func (x *extractor) callsToKeys(f *ir.Func) (calls []ir.Call) {
+	for n := range f.All() {
+		if c := (ir.Call{Func: f, Node: n}); n.KeyAccess != nil || len(x.keyHelpersOf(c)) > 0 {
+			calls = append(calls, c)
+		}
+	}
+	return calls
 }
 
 // namesIdentity reports whether a column, field or header is named like the identity of a message or request.

@@ -236,9 +236,13 @@ func (x *extractor) addParts(k *Key, origins valueflow.Origins) {
 
 // appendPlaces adds the places of the editable functions that list lacks.
 func (x *extractor) appendPlaces(list []Call, funcs []*ir.Func) []Call {
+	listed := make(map[Call]bool, len(list)+len(funcs))
+	for _, at := range list {
+		listed[at] = true
+	}
 	for _, f := range funcs {
-		if at := x.place(f, f.Pos); at.Editable && !slices.Contains(list, at) {
-			list = append(list, at)
+		if at := x.place(f, f.Pos); at.Editable && !listed[at] {
+			list, listed[at] = append(list, at), true
 		}
 	}
 	return list

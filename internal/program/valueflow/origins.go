@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/deliverylint/deliverylint/internal/base/limit"
+	"github.com/deliverylint/deliverylint/internal/base/memo"
 	"github.com/deliverylint/deliverylint/internal/ir"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/know/heuristic"
@@ -143,7 +144,7 @@ func (w *originWalk) follow(c *frame, r ir.LineageRef, sel selection) {
 	case r.Kind == ir.RefCall && r.Field == "" && n != nil && n.Iface != "" && len(n.Args) == 1:
 		w.Getters = append(w.Getters, n.Method)
 	}
-	targets := w.resolveRef(c, r)
+	targets := w.targetsOf(c, r)
 	for _, x := range targets {
 		w.HasAlternatives = w.HasAlternatives || x.frame.f != targets[0].frame.f && x.frame != c
 		w.visit(x.frame, x.lineage, sel)
@@ -151,6 +152,14 @@ func (w *originWalk) follow(c *frame, r ir.LineageRef, sel selection) {
 	if len(targets) == 0 {
 		w.addUnresolved(c, r)
 	}
+}
+
+// targetsOf is [Tracer.resolveRef]. The arguments of all callers are many, and the same in each walk.
+func (w *originWalk) targetsOf(c *frame, r ir.LineageRef) []framedLineage {
+	if c.caller != nil || r.Kind != ir.RefParam {
+		return w.resolveRef(c, r)
+	}
+	return memo.Get(&w.arguments, input{c.f, r}, func(input) []framedLineage { return w.resolveRef(c, r) })
 }
 
 // addUnresolved adds a reference to an input of the program, or to a function without a body.

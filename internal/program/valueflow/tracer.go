@@ -28,6 +28,7 @@ type answers struct {
 	nearbyDeltas   memo.Map[*flow, bool]
 	generatorLists memo.Map[*flow, []string]
 	fieldLists     memo.Map[framedLineage, fieldList]
+	arguments      memo.Map[input, []framedLineage]
 	sums           memo.Map[*flow, sums]
 }
 
