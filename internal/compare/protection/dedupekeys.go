@@ -25,7 +25,8 @@ import (
 
 // A DedupeKey is a value by which a flow may recognize a duplicate.
 type DedupeKey struct {
-	// Key has only what [extractor.addParts] sets.
+	// Key has only what [Key.addFields] sets, and Via if the key varies or dedupes. A program may test
+	// thousands of other keys in maps, each computed by hundreds of functions.
 	Key
 	// Subject names the operation that uses it, and Path leads to that.
 	Subject string
@@ -37,6 +38,8 @@ type DedupeKey struct {
 	Varies  variation
 	// Fallbacks measures the code by which one value may stand in for another, as for a missing key.
 	Fallbacks int
+
+	funcs []*ir.Func `cache:"-"` // become Via, once the purpose is known
 }
 
 type keyStore uint8
@@ -98,6 +101,13 @@ func (b *builder) dedupeKeys() (keys []DedupeKey) {
 				}
 			}
 		}
+	}
+	for i := range keys {
+		k := &keys[i]
+		if k.Varies != 0 || k.Purpose == dedupes {
+			k.Via = b.appendPlaces(nil, k.funcs)
+		}
+		k.funcs = nil
 	}
 	return keys
 }
@@ -325,11 +335,10 @@ func namesIdentity(name string) bool {
 
 // dedupeKeyAt returns the key that consists of the values at the end of path, and whether a part is named like an identity.
 func (x *extractor) dedupeKeyAt(path []ir.Call, values ...*ir.Lineage) (k DedupeKey, isNamed bool) {
-	var funcs []*ir.Func
 	for _, value := range values {
 		origins := x.values.OriginsAt(path, value)
-		x.addParts(&k.Key, origins)
-		funcs = append(funcs, origins.Funcs...)
+		k.addFields(origins)
+		k.funcs = append(k.funcs, origins.Funcs...)
 		k.Varies |= variationOf(origins, x.isHandled(path))
 		k.Fallbacks += ir.Btoi(origins.HasAlternatives)
 	}
@@ -338,9 +347,9 @@ func (x *extractor) dedupeKeyAt(path []ir.Call, values ...*ir.Lineage) (k Dedupe
 	}
 	isHeader := func(o valueflow.Origin) bool { return catalog.HeaderMaps.Has(nameOf(o)) }
 	mayBeHeader := len(k.Fields) == 0 && k.IsPartial || slices.ContainsFunc(k.Fields, isHeader)
-	isNamed = slices.ContainsFunc(slicex.Map(k.Fields, nameOf), namesIdentity) || mayBeHeader && slices.ContainsFunc(funcs, readsHeader)
+	isNamed = slices.ContainsFunc(slicex.Map(k.Fields, nameOf), namesIdentity) || mayBeHeader && slices.ContainsFunc(k.funcs, readsHeader)
 	if len(k.Fields) > 0 || isNamed {
-		for _, f := range funcs {
+		for _, f := range k.funcs {
 			k.Fallbacks += x.fallbacksIn(f, path, k.Key)
 		}
 	}

@@ -211,7 +211,8 @@ func (x *extractor) partitionColumns(table string) []string {
 func (x *extractor) keyAt(path []ir.Call, values ...*ir.Lineage) (k Key) {
 	for _, value := range values {
 		origins := x.values.OriginsAt(path, value)
-		x.addParts(&k, origins)
+		k.addFields(origins)
+		k.Consts, k.Via = sorted(append(k.Consts, origins.Consts...)), x.appendPlaces(k.Via, origins.Funcs)
 		x.addClues(&k, origins)
 	}
 	for _, field := range k.Fields {
@@ -220,8 +221,8 @@ func (x *extractor) keyAt(path []ir.Call, values ...*ir.Lineage) (k Key) {
 	return k
 }
 
-// addParts adds to the fields and constants of k, and to the functions that compute it.
-func (x *extractor) addParts(k *Key, origins valueflow.Origins) {
+// addFields adds the fields of a part to k, and notes whether the part has anything else.
+func (k *Key) addFields(origins valueflow.Origins) {
 	for _, field := range origins.Fields {
 		if !field.IsStored && catalog.BodyFields.Has(nameOf(field)) { // it holds all the other fields
 			k.IsPartial = true
@@ -229,9 +230,7 @@ func (x *extractor) addParts(k *Key, origins valueflow.Origins) {
 			k.Fields = append(k.Fields, field)
 		}
 	}
-	k.Consts = sorted(append(k.Consts, origins.Consts...))
 	k.IsGenerated, k.IsPartial = k.IsGenerated || origins.IsGenerated, k.IsPartial || origins.IsPartial
-	k.Via = x.appendPlaces(k.Via, origins.Funcs)
 }
 
 // appendPlaces adds the places of the editable functions that list lacks.
