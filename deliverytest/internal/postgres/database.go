@@ -56,6 +56,9 @@ func (s *server) create(template string) (*database, error) {
 	if template != "" {
 		statement += " TEMPLATE " + template
 	}
+	if s.copiesFiles {
+		statement += " STRATEGY FILE_COPY"
+	}
 	_, err := s.admin.Exec(statement)
 	if pqErr := new(pq.Error); errors.As(err, &pqErr) && pqErr.Code == "42501" {
 		return nil, fmt.Errorf("creating a database: %w; run ALTER ROLE %s CREATEDB", err, pq.QuoteIdentifier(s.url.User.Username()))

@@ -63,6 +63,8 @@ type server struct {
 	// searchPath is the server's default search_path. The library's own sessions keep it, whatever
 	// a migration sets, because the table names in a snapshot depend on it.
 	searchPath string
+	// copiesFiles is true if CREATE DATABASE is to use the strategy FILE_COPY; see [prefersFileCopy].
+	copiesFiles bool
 	// admin is a connection pool for the database in url. It creates and drops the other databases.
 	admin *sql.DB
 	// presence is a session that stays open while the test runs, to show other tests that this
@@ -110,11 +112,20 @@ func open() (*server, error) {
 		return nil, fmt.Errorf("cannot connect to PostgreSQL at %s: %w", s.address, err)
 	}
 	_, err = s.admin.Exec(advanceTransactions)
-	if err := cmp.Or(err, s.admin.QueryRow("SHOW search_path").Scan(&s.searchPath), s.sweep()); err != nil {
+	err = cmp.Or(err,
+		s.admin.QueryRow("SHOW search_path").Scan(&s.searchPath),
+		s.admin.QueryRow(prefersFileCopy).Scan(&s.copiesFiles),
+		s.sweep())
+	if err != nil {
 		return nil, errors.Join(err, s.close())
 	}
 	return s, nil
 }
+
+// prefersFileCopy is the query that reports whether the strategy FILE_COPY creates a database faster
+// than the default of PostgreSQL 15 and later, which writes each page to the log. FILE_COPY needs half
+// the processor time, but forces two checkpoints, which are only cheap without fsync.
+const prefersFileCopy = `SELECT current_setting('server_version_num')::int >= 150000 AND NOT current_setting('fsync')::bool`
 
 // advanceTransactions is the statement that raises a new server's transaction ID to 2,000, as on a
 // server that has run for a while. A service may store transaction IDs, and the library does not

@@ -84,3 +84,35 @@ func TestRefill(t *testing.T) {
 		}
 	}
 }
+
+// TestStrategiesOfCopy checks that a copy has the rows that the server has not yet written to its
+// files, whether it is made from those files or not.
+func TestStrategiesOfCopy(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it needs a server")
+	}
+	check := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	s, err := open()
+	check(err)
+	defer func() { check(s.close()) }()
+	for _, s.copiesFiles = range []bool{s.copiesFiles, false} {
+		template, err := s.create("")
+		check(err)
+		defer template.Close()
+		_, err = template.db.Exec("CREATE TABLE logged AS SELECT 1 AS n; CREATE UNLOGGED TABLE unlogged AS SELECT 2 AS n")
+		check(err)
+		check(template.Freeze())
+		c, err := template.newCopy()
+		check(err)
+		defer c.Close()
+		got, err := column[int](c.db, "SELECT logged.n + unlogged.n FROM logged, unlogged")
+		if err != nil || len(got) != 1 || got[0] != 3 {
+			t.Errorf("if copiesFiles is %v, got %v and the error %v", s.copiesFiles, got, err)
+		}
+	}
+}
