@@ -2,6 +2,7 @@ package engine
 
 import (
 	"cmp"
+	"runtime"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -137,24 +138,21 @@ func (t *Test) withRun(from *template, share int, execute func(*run) error) (*ru
 }
 
 // executeAhead fills t.executions, and starts the goroutines that execute the scenarios in
-// parallel, the long scenarios first. If [Spec.IsPartial] is set, it starts no goroutines, and each
+// parallel, the longest first. If [Spec.IsPartial] is set, it starts no goroutines, and each
 // scenario is executed when its outcome is asked for.
 func (t *Test) executeAhead(scenarios []*plan.Scenario) {
 	t.executions = map[*plan.Scenario]func() []*execution{}
 	queue := make(chan func() []*execution, len(scenarios))
-	for _, isLong := range []bool{true, false} {
-		for _, scenario := range scenarios {
-			if scenario.IsLong == isLong {
-				t.executions[scenario] = once(func() []*execution { return t.execute(scenario, t.share) })
-				queue <- t.executions[scenario]
-			}
-		}
+	for _, scenario := range t.StartingOrder(scenarios) {
+		t.executions[scenario] = once(func() []*execution { return t.execute(scenario, t.share) })
+		queue <- t.executions[scenario]
 	}
 	close(queue)
-	for i := 0; i < capacity/t.share && !t.IsPartial; i++ {
+	for i := 0; i < min(capacity/t.share, len(scenarios)) && !t.IsPartial; i++ {
 		t.workers.Add(1)
 		go func() {
 			defer t.workers.Done()
+			time.Sleep(t.delayOfWorker(i))
 			for execute := range queue {
 				if !t.isDone.Load() && t.outdated.Load() == nil {
 					execute()
@@ -162,6 +160,18 @@ func (t *Test) executeAhead(scenarios []*plan.Scenario) {
 			}
 		}()
 	}
+}
+
+// delayOfWorker returns how long the goroutine with the index i waits before its first scenario. The
+// first runs of a program begin one after another, about as fast as the processors can start them. If
+// they began together, the longest scenarios would be held up by the start of all the others.
+func (t *Test) delayOfWorker(i int) time.Duration {
+	// startOfRun is roughly the processor time for copying a database and starting a small program.
+	const startOfRun = 80 * time.Millisecond
+	if !t.IsProgram {
+		return 0
+	}
+	return time.Duration(i) * startOfRun / time.Duration(runtime.GOMAXPROCS(0))
 }
 
 // executeAlone executes a scenario again when the test's other scenarios have ended. It takes all

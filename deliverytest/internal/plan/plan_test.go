@@ -290,11 +290,42 @@ func TestOutages(t *testing.T) {
 	}
 	const when = "the database refuses each operation from SELECT a on"
 	got := outage(inProcessRun(1, []string{"SELECT a"}))
-	if got.IsLong || got.Shorter.Label() != "failure at SELECT a" || got.When != when {
+	if got.Shorter.Label() != "failure at SELECT a" || got.When != when {
 		t.Errorf("for an in-process test, got %+v", got)
 	}
-	if got := outage(endToEndRun(1, nil, "SELECT a")); !got.IsLong || got.Shorter != nil {
+	if got := outage(endToEndRun(1, nil, "SELECT a")); got.Shorter != nil {
 		t.Errorf("for an end-to-end test, got %+v", got)
+	}
+}
+
+func TestStartingOrder(t *testing.T) {
+	run := endToEndRun(2, &op.Delivery{Log: "orders"}, "UPDATE a", "publish b", ack)
+	run.HasBroker = true
+	scenarios, _ := Scenarios(Messages, run)
+	ordered := run.StartingOrder(scenarios)
+	isLeftOut := func(s *Scenario) bool { return !slices.Contains(ordered, s) }
+	if len(ordered) != len(scenarios) || slices.ContainsFunc(scenarios, isLeftOut) {
+		t.Errorf("the order has %d scenarios, which are not the planned %d", len(ordered), len(scenarios))
+	}
+	previous := -1
+	for _, name := range []string{
+		"message 2/outage at UPDATE a", "message 2/rebalance",
+		"message 2/duplicate", "message 2/crash at publish b", "message 2/late answer at publish b", "message 2/crash at acknowledgement",
+		"messages 1 and 2/overlap at UPDATE a",
+		"message 1/crash at UPDATE a", "message 1/failure at publish b",
+		"message 1/delayed duplicate", "message 1/error path",
+	} {
+		at := slices.IndexFunc(ordered, func(s *Scenario) bool { return s.Name() == name })
+		if at <= previous {
+			t.Errorf("%s has the place %d, want one after %d", name, at, previous)
+		}
+		previous = at
+	}
+
+	run = inProcessRun(2, []string{"UPDATE a", "publish b"})
+	scenarios, _ = Scenarios(Messages, run)
+	if !slices.Equal(run.StartingOrder(scenarios), scenarios) {
+		t.Error("an in-process test does not start its scenarios in the order in which it judges them")
 	}
 }
 

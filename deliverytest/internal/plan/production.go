@@ -41,7 +41,6 @@ func (p planner) consumerBacklogs() (scenarios []*Scenario) {
 			Messages: messages,
 			Swap:     1,
 			Faults:   []fault.Fault{{Kind: kind, Operation: first.Handler[at].ID(), IsAtFirst: true, IsOptional: true}},
-			IsLong:   true,
 		})
 	}
 	add(fault.Backlog, "messages 1, 2 and a duplicate of 2 wait in the broker, and the first %s is slow", 0, 1, 1)
@@ -54,7 +53,7 @@ func (p planner) consumerBacklogs() (scenarios []*Scenario) {
 	if first.Storage == op.InMemory || second.Storage == op.InMemory {
 		scenarios = append(scenarios, &Scenario{
 			Kind: fault.LostBacklog, Subject: "backlog", When: "messages 1 and 2 wait in the broker, and the broker restarts",
-			Script: LostBacklog, Messages: []int{0, 1}, Swap: 1, Faults: []fault.Fault{{Kind: fault.LostBacklog}}, IsLong: true,
+			Script: LostBacklog, Messages: []int{0, 1}, Swap: 1, Faults: []fault.Fault{{Kind: fault.LostBacklog}},
 		})
 	}
 	// A malformed message moves the offset of the next, which would show if the program stores it.
@@ -114,7 +113,7 @@ func (p planner) disconnections() (scenarios []*Scenario) {
 	add := func(kind *fault.Kind, script Script, when string) {
 		scenarios = append(scenarios, &Scenario{
 			Kind: kind, Subject: p.NameOf(1), When: when + " before " + p.NameOf(1),
-			Script: script, Messages: []int{1}, Faults: []fault.Fault{{Kind: kind, Message: 1}}, IsLong: true,
+			Script: script, Messages: []int{1}, Faults: []fault.Fault{{Kind: kind, Message: 1}},
 		})
 	}
 	if p.HasBroker {

@@ -51,9 +51,6 @@ type Scenario struct {
 	// ExtraRuns is how many more times than once the scenario is run, because chance decides what
 	// the service does in it. The scenario passes only if each run does.
 	ExtraRuns int
-	// IsLong is true if the run is expected to be slow, because it must wait for the program's
-	// backoff.
-	IsLong bool
 }
 
 // A Script names the procedure by which the test delivers the messages in [Scenario.Messages], such
@@ -401,7 +398,6 @@ func (p planner) faultsAt(i int, operations []op.Operation, isRelay bool) (scena
 				// does not replace its lost connection by itself, so the relay must do that.
 				continue
 			case isOutage && p.IsProgram:
-				s.IsLong = true
 				hasOutage[o.Server] = true
 			case isOutage && o.Kind == op.Write && !o.Autocommits && !hasOutageInTx:
 				// The outage at the first write in a transaction always runs, even if the service
