@@ -155,7 +155,8 @@ func TestForbidden(t *testing.T) {
 func TestUnsupported(t *testing.T) {
 	s := newServer(t)
 	for command, want := range map[string]string{
-		"blpop jobs 0": "as a broker (BLPOP)", "XREADGROUP GROUP g c STREAMS s >": "redistest.Streams(p)", "SUBSCRIBE news": "as a broker (SUBSCRIBE)",
+		"blpop jobs 0":                     "with BLPOP, which is not supported. Redis is supported as a broker only for asynq",
+		"XREADGROUP GROUP g c STREAMS s >": "redistest.Streams(p)", "SUBSCRIBE news": "with SUBSCRIBE, which",
 		"EVALSHA 074af2c5a4623800684c1b0e4e328c2500f06815 1 asynq:{default}:t:1": "groups of tasks",
 		"EVALSHA 2fb646810e3433bbe85fba1a6b407eb3eced7b63 1 asynq:{default}:t:1": "only DeleteTask",
 		"EVAL return(1) 1 asynq:{default}:t:1":                                   "versions of asynq are 0.24.0 to", "SENTINEL masters": "as a Sentinel",

@@ -99,10 +99,10 @@ var (
 	tuning = regexp.MustCompile(`(?i)^(?:maxmemory.*|notify-keyspace-events|timeout|tcp-keepalive|slowlog-.*)$`)
 )
 
-// asBroker is the format of the error message for a service that uses Redis as a message broker.
-// The argument names the command.
-const asBroker = "the service uses Redis as a broker (%s), which is not supported. " +
-	"Test its handler in process, and replace its publisher by a fake that calls Process.Publish"
+// asBroker is the format of the error message for one of the brokerVerbs. The argument names the command.
+const asBroker = "the service consumes messages with %s, which is not supported. " +
+	"Redis is supported as a broker only for asynq, and for streams with XREADGROUP and XACK. " +
+	"Test the service's handler in process, and replace its publisher by a fake that calls Process.Publish"
 
 // errStreamInScript is the error for a Lua script that uses a stream which is a topic.
 var errStreamInScript = errors.New("the service uses a stream in a Lua script, which is not supported if streams are topics. " +

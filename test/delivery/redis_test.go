@@ -307,7 +307,7 @@ func redisMisuseCases() []testCase {
 		}
 	}
 	return []testCase{
-		{name: "blocking read", fails: `uses Redis as a broker \(BRPOP\), which is not supported`, test: sending("BRPOP jobs 0")},
+		{name: "blocking read", fails: `consumes messages with BRPOP, which is not supported`, test: sending("BRPOP jobs 0")},
 		{name: "asynq", fails: `unknown script 930269f on the keys of asynq`, test: sending("EVAL return(1) 1 asynq:queues")},
 		{name: "no server", fails: "neither redis-server nor valkey-server is in PATH. Install .*" + redisVariable, test: withVariables("", "")},
 		{name: "wrong server", fails: redisVariable + " names no program", test: withVariables("", "/missing/redis-server")},
