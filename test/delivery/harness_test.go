@@ -18,7 +18,6 @@ import (
 	"runtime"
 	"slices"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
@@ -185,18 +184,6 @@ func runCases(t *testing.T, cases []testCase, rereads bool, env ...string) {
 			}
 		})
 	}
-}
-
-// building is held by [fillBuildCache].
-var building sync.Mutex
-
-// fillBuildCache makes only the fault-free runs of the named case, which builds the case's program. The calls
-// take turns. If builds ran together on an empty cache, each would compile the shared packages, and could time out.
-func fillBuildCache(t *testing.T, name string, env ...string) {
-	t.Helper()
-	building.Lock()
-	defer building.Unlock()
-	child{name: name, only: "recorded", dir: t.TempDir(), env: append([]string{record}, env...)}.expect(t, "")
 }
 
 // named returns the cases with the given names, in that order.

@@ -83,14 +83,12 @@ func mailLibraries() []testCase {
 func TestMailFlaws(t *testing.T) {
 	t.Parallel()
 	_, postgres := server(t)
-	fillBuildCache(t, "mail consumer", postgres, moduleSetting(t))
 	runCases(t, mailFlaws(), isLong, postgres, moduleSetting(t))
 }
 
 func TestMailLibraries(t *testing.T) {
 	t.Parallel()
 	_, postgres := server(t)
-	fillBuildCache(t, "mail consumer", postgres, moduleSetting(t))
 	for _, c := range mailLibraries() {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()

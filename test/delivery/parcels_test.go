@@ -108,7 +108,6 @@ func TestParcels(t *testing.T) {
 			if b.start != nil {
 				env = append(env, b.start(t))
 			}
-			fillBuildCache(t, b.name+" right", env...)
 			runCases(t, b.cases(), isLong, env...)
 		})
 	}

@@ -18,9 +18,7 @@ import (
 func TestQueuesInRedis(t *testing.T) {
 	t.Parallel()
 	_, postgres := server(t)
-	env := []string{postgres, moduleSetting(t)}
-	fillBuildCache(t, "asynq right", env...)
-	runCases(t, redisQueueCases(), isLong, env...)
+	runCases(t, redisQueueCases(), isLong, postgres, moduleSetting(t))
 }
 
 func redisQueueCases() []testCase { return append(asynqCases(), streamCases()...) }

@@ -16,6 +16,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/sandbox"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/scratch"
@@ -207,21 +208,53 @@ func compile(s Source, packages []listedPackage, binary string) (err error) {
 	if err != nil {
 		return err
 	}
-	cmd := goCommand(tool, s, "build", "-overlay", overlay, "-o", binary)
-	cmd.Env = append(cmd.Environ(), env...)
-	_, err = run(cmd)
+	err = buildInTurn(binary, func(verb string, flags ...string) error {
+		cmd := goCommand(tool, s, verb, append(flags, "-overlay", overlay)...)
+		cmd.Env = append(cmd.Env, env...)
+		_, err := run(cmd)
+		return err
+	})
 	if err != nil && (strings.Contains(err.Error(), "# net\n") || strings.Contains(err.Error(), "# crypto/x509\n")) {
 		return fmt.Errorf("%s.\n%w", sandbox.Unsupported, err)
 	}
 	return err
 }
 
+// buildInTurn writes the executable to the path binary. runGo runs a go command for the program.
+//
+// Builds that use the same build cache take turns, even in different test binaries. If they ran together,
+// each would compile the packages that the cache lacks, which at first are all that import net. A build
+// that has had to wait only compiles during its turn, so that the waiting builds link in parallel.
+func buildInTurn(binary string, runGo func(verb string, flags ...string) error) error {
+	const patience = 5 * time.Minute
+	endTurn, hasWaited := scratch.TakeTurn(buildCache(), patience)
+	defer endTurn()
+	if hasWaited {
+		_ = runGo("list", "-export") // go build reports the same errors
+		endTurn()
+	}
+	return runGo("build", "-o", binary)
+}
+
+// buildCache returns the directory of Go's build cache, or "" if it is unknown.
+func buildCache() string {
+	cmd := exec.Command("go", "env", "GOCACHE")
+	cmd.Env = append(cmd.Environ(), "GOTOOLCHAIN=local") // all toolchains use the same cache
+	dir, _ := run(cmd)
+	return strings.TrimSpace(string(dir))
+}
+
+// collectLess holds the variables with which the go command, the compiler and the linker spend less time
+// on garbage collection. The limit applies to each of these processes.
+var collectLess = []string{"GOGC=800", "GOMEMLIMIT=2GiB"}
+
 // goCommand returns a command that runs "go verb" for the package of s, where tool is the go
 // executable. The given flags come after s.Flags, and so override them.
 func goCommand(tool string, s Source, verb string, flags ...string) *exec.Cmd {
 	cmd := exec.Command(tool, slices.Concat([]string{verb, "-buildvcs=false"}, s.Flags, flags, []string{"."})...)
 	cmd.Dir = s.Path
-	cmd.Env = append(cmd.Environ(), "GOWORK="+s.workspace)
+	// If a name is repeated, package exec uses the last value. So the user's own settings win.
+	cmd.Env = slices.Concat(collectLess, cmd.Environ(), []string{"GOWORK=" + s.workspace})
 	return cmd
 }
 

@@ -20,6 +20,7 @@ import (
 
 	"github.com/deliverylint/deliverylint/deliverytest/internal/op"
 	"github.com/deliverylint/deliverylint/deliverytest/internal/sandbox"
+	"github.com/deliverylint/deliverylint/deliverytest/internal/scratch"
 )
 
 // must returns v, and panics if err is not nil.
@@ -205,6 +206,49 @@ func TestMayBeOpen(t *testing.T) {
 			t.Errorf("%+v: got %q, want %q", c.Source, got, c.want)
 		}
 		b.Close()
+	}
+}
+
+func TestBuildsTakeTurns(t *testing.T) {
+	cache := t.TempDir()
+	t.Setenv("GOCACHE", cache)
+	// build returns the go commands of one build, and says for each whether it ran during a turn.
+	build := func() (commands []string) {
+		err := buildInTurn("program", func(verb string, flags ...string) error {
+			end, isInTurn := scratch.TakeTurn(cache, 0)
+			end()
+			commands = append(commands, fmt.Sprint(verb, flags, isInTurn))
+			return nil
+		})
+		return must(commands, err)
+	}
+	if got := build(); !slices.Equal(got, []string{"build[-o program] true"}) {
+		t.Errorf("a single build runs %q", got)
+	}
+	// The other turn may end before the build looks, so try until the build has had to wait.
+	for held := 100 * time.Millisecond; ; held *= 2 {
+		endOther, _ := scratch.TakeTurn(cache, 0)
+		time.AfterFunc(held, endOther)
+		got := build()
+		if slices.Equal(got, []string{"list[-export] true", "build[-o program] false"}) {
+			return
+		}
+		if len(got) != 1 || held > 20*time.Second {
+			t.Fatalf("a build behind another runs %q", got)
+		}
+	}
+}
+
+func TestGarbageCollectionOfBuild(t *testing.T) {
+	t.Setenv("GOGC", "50")
+	t.Setenv("GOMEMLIMIT", "")
+	os.Unsetenv("GOMEMLIMIT")
+	env := goCommand("go", Source{}, "build").Environ()
+	if !slices.Contains(env, "GOGC=50") || slices.Contains(env, "GOGC=800") || !slices.Contains(env, "GOMEMLIMIT=2GiB") {
+		t.Error("the go command does not get the user's GOGC and the default GOMEMLIMIT")
+	}
+	if value, isSet := os.LookupEnv("GOMEMLIMIT"); isSet {
+		t.Errorf("the test itself has got GOMEMLIMIT=%s", value)
 	}
 }
 

@@ -19,3 +19,6 @@ func isLocked(dir string) bool {
 	err := os.Remove(filepath.Join(dir, ".lock"))
 	return err != nil && !errors.Is(err, fs.ErrNotExist)
 }
+
+// tryLock always fails, because the file that [lock] keeps open does not keep other processes out.
+func tryLock(string) (*os.File, error) { return nil, errors.ErrUnsupported }

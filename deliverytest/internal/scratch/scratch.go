@@ -2,7 +2,8 @@
 // test removes the directories that a killed test has left.
 //
 // A directory is locked while it is in use, and the operating system releases the lock when the
-// process ends. So an unlocked directory is abandoned.
+// process ends. So an unlocked directory is abandoned. [TakeTurn] uses the same kind of lock for a
+// directory that processes share.
 package scratch
 
 import (
