@@ -232,7 +232,6 @@ func (t *Test) compare(scenario *plan.Scenario, e *execution) *judge.Outcome {
 	if e.Err != nil {
 		return &e.Outcome
 	}
-	hasFailedRequest := t.Method == plan.Requests && len(e.want) == 2 && !scenario.IsConcurrent()
 	var plainer []state.Difference
 	if scenario.Plainer != nil {
 		for _, o := range t.Outcomes(scenario.Plainer) {
@@ -240,10 +239,7 @@ func (t *Test) compare(scenario *plan.Scenario, e *execution) *judge.Outcome {
 		}
 	}
 	differs := func() bool {
-		e.Differences, e.Tolerated = e.tolerance.Differences(t.placeholders.Diff, e.want, e.got)
-		e.Differences = slices.DeleteFunc(e.Differences, func(d state.Difference) bool {
-			return slices.ContainsFunc(plainer, func(other state.Difference) bool { return other.Name == d.Name })
-		})
+		t.findDifferences(e, plainer)
 		return len(e.Differences) > 0
 	}
 	if scenario.Swap > 0 && differs() {
@@ -257,8 +253,24 @@ func (t *Test) compare(scenario *plan.Scenario, e *execution) *judge.Outcome {
 			// The error has the trace of the fault-free run.
 			return &judge.Outcome{Err: &judge.Problem{Kind: judge.Misuse, Text: err.Error()}}
 		}
-		differs()
+		t.findDifferences(e, plainer)
 	}
+	return t.completeOutcome(scenario, e)
+}
+
+// findDifferences sets e.Differences and e.Tolerated from the final state of e. It leaves out the
+// differences with the same name as one in plainer; see [plan.Scenario.Plainer].
+func (t *Test) findDifferences(e *execution, plainer []state.Difference) {
+	e.Differences, e.Tolerated = e.tolerance.Differences(t.placeholders.Diff, e.want, e.got)
+	e.Differences = slices.DeleteFunc(e.Differences, func(d state.Difference) bool {
+		return slices.ContainsFunc(plainer, func(other state.Difference) bool { return other.Name == d.Name })
+	})
+}
+
+// completeOutcome returns the outcome of e, a run of the given scenario, after [Test.findDifferences]. It
+// adds the other wrong results, such as a wrong order.
+func (t *Test) completeOutcome(scenario *plan.Scenario, e *execution) *judge.Outcome {
+	hasFailedRequest := t.Method == plan.Requests && len(e.want) == 2 && !scenario.IsConcurrent()
 	if hasFailedRequest && len(e.Differences) > 0 {
 		t.compareWithBothEnds(e)
 	}
