@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -167,7 +168,9 @@ func (t *Test) executeOnce(scenario *plan.Scenario, share int) *execution {
 		e.want, err = scripts[scenario.Script](r, scenario.Messages)
 		e.got, err = r.snapshotUnless(err)
 		e.tolerance = r.tolerance()
-		e.OwnTopics = r.ownTopics()
+		if t.hasUnusualMessage(e.got) {
+			e.OwnTopics = r.ownTopics()
+		}
 		return err
 	})
 	e.Err = err
@@ -196,6 +199,14 @@ func (t *Test) executeOnce(scenario *plan.Scenario, share int) *execution {
 		e.Err = &judge.Problem{Kind: judge.Unreached, Text: r.faults.Missed()}
 	}
 	return e
+}
+
+// hasUnusualMessage reports whether got has a message on a topic to which the fault-free run has not
+// published. Only the advice for such a message needs [judge.Outcome.OwnTopics].
+func (t *Test) hasUnusualMessage(got state.Snapshot) bool {
+	return slices.ContainsFunc(got, func(e state.Entry) bool {
+		return strings.HasPrefix(e.Source, state.TopicPrefix) && !t.FinalState().Has(e.Source)
+	})
 }
 
 // Outcomes waits for the runs of a scenario, or makes those runs, and returns how the final state

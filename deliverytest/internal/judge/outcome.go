@@ -35,7 +35,8 @@ type Outcome struct {
 	KeyConflicts []KeyConflict
 	// Tolerated describes the differences that do not count as wrong results, each with the reason.
 	Tolerated []string
-	// OwnTopics lists the topics that the program has published to in the run, and also consumes.
+	// OwnTopics lists the topics that the program has published to in the run, and also consumes. It is
+	// only set if the run has published to a topic that the fault-free run lacks.
 	OwnTopics []string
 	// Err is set if the scenario has ended without a final state to compare. It is usually a
 	// *[Problem].
