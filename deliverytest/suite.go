@@ -50,6 +50,9 @@ func (s Service[M]) test(t *testing.T, method plan.Method, messages []M) {
 		}
 		out.log(text)
 	}
+	first := &firstFailure{out: out}
+	spec.OnFailure = first.show
+	spec.OnRestart = first.withdraw
 	test := engine.New(spec)
 	defer func() {
 		t.Helper()
@@ -59,7 +62,7 @@ func (s Service[M]) test(t *testing.T, method plan.Method, messages []M) {
 	addSecretsOfTest(out.secrets) // Setup or Start may have loaded further variables
 	out.log(append(notes, test.Notes()...)...)
 	out.require(err)
-	if !judgeAll(out, test, test.NewJudge(sources.Locate), scenarios) {
+	if !judgeAll(out, first, test, test.NewJudge(sources.Locate), scenarios) {
 		return
 	}
 	var note string
@@ -172,8 +175,8 @@ func (s Service[M]) spec(method plan.Method, messages []M, database *op.Database
 // prints nothing itself, since many scenarios usually fail in the same way. The subtests run one
 // after another, so that the output has a fixed order. judgeAll stops early and returns false if a
 // scenario shows that the test itself is set up wrongly, because the remaining scenarios would fail
-// in the same way.
-func judgeAll(out console, test *engine.Test, j *judge.Judge, scenarios []*plan.Scenario) bool {
+// in the same way. It passes the first failure to first, unless go test -run selects the scenarios.
+func judgeAll(out console, first *firstFailure, test *engine.Test, j *judge.Judge, scenarios []*plan.Scenario) bool {
 	out.t.Helper()
 	judged := 0
 	isAborted := false
@@ -195,6 +198,9 @@ func judgeAll(out console, test *engine.Test, j *judge.Judge, scenarios []*plan.
 		})
 		if isAborted {
 			break
+		}
+		if summary := j.FirstFailure(); summary != "" && !test.IsPartial {
+			first.show(summary)
 		}
 	}
 	for _, text := range j.Reports() {

@@ -21,6 +21,10 @@ func TestFailure(t *testing.T) {
 	if !strings.Contains(output, "Failure 1 of 1") {
 		t.Errorf("the same wrong result has several reports:\n%s", output)
 	}
+	const early = "TestChild: first failure (the report follows): if the messages come in the order 2, 1, "
+	if !strings.HasPrefix(output, early) || strings.Count(output, "first failure") != 1 {
+		t.Errorf("the first failure is not printed once, before the report:\n%s", output)
+	}
 	m := regexp.MustCompile(`go test -run '\^TestChild\$/(.*)'`).FindStringSubmatch(output)
 	if m == nil {
 		t.Fatal("no command is printed")

@@ -17,7 +17,8 @@
 // and a script. The script plays the part of the broker or the client, and returns the final states
 // that would be right. Each scenario gets its own run, and many runs go in parallel.
 // [Test.Outcomes] compares the final state of such a run with the right states. A scenario that a
-// report shows is run twice more, to tell the user if its failure depends on chance.
+// report shows is run twice more, to tell the user if its failure depends on chance. An end-to-end
+// test judges its scenarios only when all have ended, so preview.go looks for a failure meanwhile.
 //
 // # Processes and turns
 //

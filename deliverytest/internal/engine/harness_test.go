@@ -129,6 +129,11 @@ type verdict struct {
 	err error
 	// notes holds the lines of the test's log.
 	notes []string
+	// previews holds the failures that the test has shown before its scenarios were judged, and has not
+	// withdrawn.
+	previews []string
+	// withdrawn counts the failures that the test has shown, and has then withdrawn.
+	withdrawn int
 }
 
 func (v verdict) String() string {
@@ -176,6 +181,8 @@ func (c testCase) check(t *testing.T, v verdict) {
 		t.Errorf("the test ends after %d scenarios:\n%s", v.scenarios, v)
 	case !slices.Equal(causes, c.fails):
 		t.Errorf("got the failures %q, want %q:\n%s", causes, c.fails, v)
+	case len(v.previews) > min(1, len(v.failures)) && v.err == nil:
+		t.Errorf("the test has shown the failures %q early:\n%s", v.previews, v)
 	case !matches(c.says, v.String()):
 		t.Errorf("the output does not match %q:\n%s", c.says, v)
 	case c.omits != "" && matches(c.omits, v.String()):
@@ -186,7 +193,13 @@ func (c testCase) check(t *testing.T, v verdict) {
 // run does what the root package does for a user's test, apart from the golden file.
 func (c testCase) run() (v verdict) {
 	m := newFakeMachine()
-	test := newTest(c.spec(m), m, newPool())
+	spec := c.spec(m)
+	spec.OnFailure = func(summary string) { v.previews = append(v.previews, summary) }
+	spec.OnRestart = func() {
+		v.withdrawn += len(v.previews)
+		v.previews = nil
+	}
+	test := newTest(spec, m, newPool())
 	defer func() {
 		v.notes = append(v.notes, test.Notes()...)
 		if err := errors.Join(v.err, test.Close()); err != nil {

@@ -33,6 +33,9 @@ func (t *Test) exploreProgram() ([]*plan.Scenario, []string, error) {
 	const maxAttempts = 4
 	for attempt := 1; ; attempt++ {
 		scenarios, notes, err := t.planScenarios(t.makeFaultFreeRunsOfProgram)
+		if err == nil && !t.IsPartial {
+			err = t.previewScenarios(len(scenarios))
+		}
 		t.workers.Wait()
 		if err == nil && t.IsPartial && t.fixedPort == 0 {
 			// Watch whether the program of the first fault-free run does more work after it seemed
@@ -53,6 +56,7 @@ func (t *Test) exploreProgram() ([]*plan.Scenario, []string, error) {
 		case attempt == maxAttempts:
 			return nil, nil, late.explainLateWork()
 		}
+		t.OnRestart()
 		t.profile = late.learnFromLateWork()
 		for _, r := range t.kept {
 			r.stopAll()

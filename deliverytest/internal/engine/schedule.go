@@ -89,6 +89,8 @@ type schedule struct {
 	// executions holds a function for each scenario. The first call of the function executes the
 	// scenario, and each call returns that result.
 	executions map[*plan.Scenario]func() []*execution
+	// finished gets each scenario that a worker has executed or skipped. It has room for all of them.
+	finished chan *plan.Scenario
 	// workers counts the goroutines that execute scenarios before their outcomes are asked for.
 	workers sync.WaitGroup
 	// isDone is set when the test is closed. The workers then begin no further scenario.
@@ -142,10 +144,11 @@ func (t *Test) withRun(from *template, share int, execute func(*run) error) (*ru
 // scenario is executed when its outcome is asked for.
 func (t *Test) executeAhead(scenarios []*plan.Scenario) {
 	t.executions = map[*plan.Scenario]func() []*execution{}
-	queue := make(chan func() []*execution, len(scenarios))
+	t.finished = make(chan *plan.Scenario, len(scenarios))
+	queue := make(chan *plan.Scenario, len(scenarios))
 	for _, scenario := range t.StartingOrder(scenarios) {
 		t.executions[scenario] = once(func() []*execution { return t.execute(scenario, t.share) })
-		queue <- t.executions[scenario]
+		queue <- scenario
 	}
 	close(queue)
 	for i := 0; i < min(capacity/t.share, len(scenarios)) && !t.IsPartial; i++ {
@@ -153,10 +156,11 @@ func (t *Test) executeAhead(scenarios []*plan.Scenario) {
 		go func() {
 			defer t.workers.Done()
 			time.Sleep(t.delayOfWorker(i))
-			for execute := range queue {
+			for scenario := range queue {
 				if !t.isDone.Load() && t.outdated.Load() == nil {
-					execute()
+					t.executions[scenario]()
 				}
+				t.finished <- scenario
 			}
 		}()
 	}

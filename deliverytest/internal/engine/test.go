@@ -63,6 +63,12 @@ type Spec struct {
 	// OnPlan is called with the number of scenarios, before the first scenario is executed.
 	// fixedPort is the port that lets only one scenario run at a time, or 0.
 	OnPlan func(scenarios, fixedPort int)
+	// OnFailure is called during [Test.Explore] with one line about the first failure of an end-to-end
+	// test, while other scenarios may still be running. It is not called for each kind of failure.
+	OnFailure func(summary string)
+	// OnRestart is called if an end-to-end test discards its runs and begins again, because the program
+	// has worked after it seemed idle. A failure that OnFailure has got then no longer counts.
+	OnRestart func()
 	// LooksLikeWord reports whether text, a part of a key or of a URL, has the form of a fixed word
 	// and not of an ID.
 	LooksLikeWord func(text string) bool

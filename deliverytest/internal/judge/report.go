@@ -47,6 +47,28 @@ func (j *Judge) Reports() (texts []string) {
 	return texts
 }
 
+// FirstFailure describes the first failure that [Judge.Decide] has found in one line. It returns "" if
+// there is none.
+func (j *Judge) FirstFailure() string {
+	if len(j.failed) == 0 {
+		return ""
+	}
+	return j.failed[0].summary()
+}
+
+// Preview describes in one line the failure that [Judge.Decide] would find in o, an outcome of the scenario
+// s. It returns "" if there is none, or if the test's setup has ended the run. It remembers nothing.
+func (j *Judge) Preview(s *plan.Scenario, o *Outcome) string {
+	if o.Err != nil && o.problem() == Misuse {
+		return ""
+	}
+	results, _ := j.unaccepted(s, o)
+	if len(results) == 0 {
+		return ""
+	}
+	return (&failure{Scenario: s, Outcome: o, results: results}).summary()
+}
+
 // explainMisuse returns the text for a scenario that the test's setup or its machine has ended.
 func (j *Judge) explainMisuse(s *plan.Scenario, o *Outcome) string {
 	text := fmt.Sprintf("cannot tell what happens if %s: %v", s.When, o.Err)
