@@ -43,21 +43,10 @@ func (c console) announce(note string) {
 	c.t.Helper()
 	switch {
 	case note == "":
-	case c.t.Failed():
+	case testing.Verbose(), c.t.Failed():
 		c.log(note)
 	default:
-		c.printNow(note)
-	}
-}
-
-// printNow shows a line while the test is still running. go test shows the log that early only with -v,
-// so the line otherwise goes to standard output.
-func (c console) printNow(line string) {
-	c.t.Helper()
-	if testing.Verbose() {
-		c.log(line)
-	} else {
-		c.print(c.t.Name() + ": " + line)
+		c.print(c.t.Name() + ": " + note)
 	}
 }
 

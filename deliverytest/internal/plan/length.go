@@ -55,21 +55,24 @@ func (run *FaultFreeRun) lengthOf(s *Scenario) length {
 	return brief
 }
 
-// mayResend reports whether s can make the program repeat a publish or call. It does if it delivers a
-// message again whose handler makes one, or if it crashes the program or withholds the response there.
+// mayResend reports whether s can make the program repeat a publish or call.
 func (run *FaultFreeRun) mayResend(s *Scenario) bool {
 	if len(s.Messages) == 0 {
 		return false
 	}
 	w := run.Works[s.Messages[0]]
-	handlerSends := slices.ContainsFunc(w.Handler, op.Operation.IsOutgoing)
-	if s.Kind.Class == fault.Redelivery {
-		return handlerSends
-	}
-	if s.Kind.Then != fault.Kill && !s.Kind.IsAmbiguous() {
+	firstSend := slices.IndexFunc(w.Handler, op.Operation.IsOutgoing)
+	isTarget := func(o op.Operation) bool { return len(s.Faults) > 0 && o.ID() == s.Faults[len(s.Faults)-1].Operation }
+	isSendAndTarget := func(o op.Operation) bool { return o.IsOutgoing() && isTarget(o) }
+	switch {
+	case slices.ContainsFunc(slices.Concat(w.Handler, w.Relay), isSendAndTarget) && s.Kind.Class != fault.Redelivery:
+		// The program does not find out whether the send has taken effect.
+		return s.Kind.Then == fault.Kill || s.Kind.IsAmbiguous()
+	case firstSend < 0:
 		return false
+	case s.Script == Redeliver:
+		// The message comes again after its handler has sent something.
+		return slices.Contains(w.Acks, s.Faults[0].Operation) || slices.ContainsFunc(w.Handler[firstSend:], isTarget)
 	}
-	at := s.Faults[len(s.Faults)-1].Operation
-	isTarget := func(o op.Operation) bool { return o.IsOutgoing() && o.ID() == at }
-	return handlerSends && slices.Contains(w.Acks, at) || slices.ContainsFunc(slices.Concat(w.Handler, w.Relay), isTarget)
+	return s.Kind.Class == fault.Redelivery
 }

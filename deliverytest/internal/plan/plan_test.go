@@ -299,7 +299,7 @@ func TestOutages(t *testing.T) {
 }
 
 func TestStartingOrder(t *testing.T) {
-	run := endToEndRun(2, &op.Delivery{Log: "orders"}, "UPDATE a", "publish b", ack)
+	run := endToEndRun(2, &op.Delivery{Log: "orders"}, "UPDATE a", "publish b", "UPDATE c", ack)
 	run.HasBroker = true
 	scenarios, _ := Scenarios(Messages, run)
 	ordered := run.StartingOrder(scenarios)
@@ -310,7 +310,8 @@ func TestStartingOrder(t *testing.T) {
 	previous := -1
 	for _, name := range []string{
 		"message 2/outage at UPDATE a", "message 2/rebalance",
-		"message 2/duplicate", "message 2/crash at publish b", "message 2/late answer at publish b", "message 2/crash at acknowledgement",
+		"message 2/duplicate", "message 2/crash at publish b", "message 2/late answer at publish b",
+		"message 2/failure at UPDATE c", "message 2/crash at acknowledgement",
 		"messages 1 and 2/overlap at UPDATE a",
 		"message 1/crash at UPDATE a", "message 1/failure at publish b",
 		"message 1/delayed duplicate", "message 1/error path",
