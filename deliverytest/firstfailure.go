@@ -12,19 +12,20 @@ type firstFailure struct {
 
 // show prints the summary of a failure, unless another has been shown.
 func (f *firstFailure) show(summary string) {
-	f.out.t.Helper()
 	if !f.isShown {
 		addSecretsOfTest(f.out.secrets) // Setup or Start may have loaded further variables
-		f.out.printNow("first failure (the report follows): " + summary)
+		f.print("first failure (the report follows): " + summary)
 	}
 	f.isShown = true
 }
 
 // withdraw tells the user that the failure shown, if any, does not count, since the test begins again.
 func (f *firstFailure) withdraw() {
-	f.out.t.Helper()
 	if f.isShown {
-		f.out.printNow("that failure does not count. The program has worked after it seemed idle, so the test begins again with longer waits")
+		f.print("that failure does not count. The program has worked after it seemed idle, so the test begins again with longer waits")
 	}
 	f.isShown = false
 }
+
+// print writes a line to standard output, since go test holds back the log of a test unless it has -v.
+func (f *firstFailure) print(line string) { f.out.print(f.out.t.Name() + ": " + line) }
