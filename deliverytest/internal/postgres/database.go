@@ -79,6 +79,22 @@ func (d *database) dropLater() {
 	d.server.databases.DropLater(d.name)
 }
 
+// discard is like [database.dropLater], for a database that is closed as its test ends. On the temporary
+// server it leaves the database, so that the test need not wait for the drop. The next test drops it in
+// the background, or it goes with the server. A database that may keep a role from being dropped is
+// never left.
+func (d *database) discard() {
+	s := d.server
+	s.mu.Lock()
+	mayLeave := s.isTemporary && !s.usesRoles
+	s.mu.Unlock()
+	if mayLeave {
+		d.db.Close()
+	} else {
+		d.dropLater()
+	}
+}
+
 // sequences is the query for the object ID, the maximum and the last value of each ascending
 // sequence that belongs to the service.
 const sequences = `

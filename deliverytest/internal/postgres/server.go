@@ -48,7 +48,7 @@ func New() *op.Database {
 //
 // The names of the test's databases start with a random prefix, which is also the application name
 // of the test's own sessions. So if no session has the prefix of a database as its application
-// name, a killed test has left that database behind.
+// name, a test that has ended has left that database behind.
 type server struct {
 	// url is the URL with which the library connects to the server. It includes the password.
 	url *url.URL
@@ -70,6 +70,8 @@ type server struct {
 	// presence is a session that stays open while the test runs, to show other tests that this
 	// test's databases are in use. It also holds the advisory lock on roles.
 	presence *sql.Conn
+	// sweeping counts the goroutines that drop the databases which other tests have left.
+	sweeping sync.WaitGroup
 
 	// mu guards usesRoles.
 	mu sync.Mutex
@@ -82,7 +84,7 @@ type server struct {
 var temporaryURL = sync.OnceValues(startTemporary)
 
 // open connects to the server that the environment variable [Variable] names, or else to a
-// temporary server. It drops the databases and roles that killed tests have left on the server.
+// temporary server. It drops the databases and roles that other tests have left on the server.
 func open() (*server, error) {
 	address := os.Getenv(Variable)
 	if address == "" {
@@ -181,17 +183,25 @@ func connect(url string) (*sql.DB, error) {
 	return sql.OpenDB(connector), nil
 }
 
-// sweep drops the databases that killed tests of the same user have left on the server, and the
-// roles that no running test needs.
+// sweep drops the databases that other tests of the same user have left on the server, and the roles
+// that no running test needs. On the temporary server it drops the databases in the background, since
+// no role depends on them; see [database.discard].
 func (s *server) sweep() error {
 	names, err := column[string](s.admin, `
 		SELECT datname FROM pg_database d
 		WHERE pg_get_userbyid(datdba) = current_user
 			AND NOT EXISTS (SELECT FROM pg_stat_activity WHERE application_name = substring(d.datname FROM '(.*)_'))`)
-	for _, name := range names {
-		if testdb.PrefixOf(name) != "" {
-			_ = s.drop(name) // another test may be dropping it too; if not, a later test tries again
+	s.sweeping.Add(1)
+	go func() {
+		defer s.sweeping.Done()
+		for _, name := range names {
+			if testdb.PrefixOf(name) != "" {
+				_ = s.drop(name) // another test may be dropping it too; if not, a later test tries again
+			}
 		}
+	}()
+	if !s.isTemporary {
+		s.sweeping.Wait()
 	}
 	return cmp.Or(err, s.sweepRoles())
 }
@@ -215,5 +225,6 @@ func (s *server) close() error {
 	if s.usesRoles {
 		err = errors.Join(err, s.sweep())
 	}
+	s.sweeping.Wait()
 	return errors.Join(err, s.presence.Close(), s.admin.Close())
 }

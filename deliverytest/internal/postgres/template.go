@@ -188,17 +188,24 @@ func (d *database) newCopy() (*database, error) {
 }
 
 // Close ends the use of d. If d is a run's database that can be reset, Close keeps it for another
-// run, and otherwise drops it in the background. Closing the template, of which the runs' databases
-// are copies, also drops the kept databases.
+// run, and otherwise drops it in the background. The template, of which the runs' databases are
+// copies, is closed as the test ends. That discards the kept databases, and each that is closed later.
 func (d *database) Close() error {
-	if t := d.frozen; t != nil {
-		for _, c := range t.refilled.Close() {
+	switch {
+	case d.frozen != nil:
+		for _, c := range d.frozen.refilled.Close() {
 			<-spares
-			c.dropLater()
+			c.discard()
 		}
-	}
-	if d.origin == nil || !d.origin.keep(d) {
+		d.discard()
+	case d.origin == nil:
 		d.dropLater()
+	case d.origin.refilled.IsClosed():
+		d.discard()
+	default:
+		if isKept := d.origin.keep(d); !isKept {
+			d.dropLater()
+		}
 	}
 	return nil
 }

@@ -4,8 +4,10 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"os"
 	"slices"
 	"testing"
+	"time"
 )
 
 // TestRefill checks that Rows sees all changes to a used copy, and that the next copy behaves like
@@ -114,5 +116,60 @@ func TestStrategiesOfCopy(t *testing.T) {
 		if err != nil || len(got) != 1 || got[0] != 3 {
 			t.Errorf("if copiesFiles is %v, got %v and the error %v", s.copiesFiles, got, err)
 		}
+	}
+}
+
+// TestLeftDatabases checks which databases a test leaves on the temporary server, and that the next
+// test drops them.
+func TestLeftDatabases(t *testing.T) {
+	if testing.Short() || os.Getenv(Variable) != "" {
+		t.Skip("it needs the temporary server")
+	}
+	check := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	observer, err := open()
+	check(err)
+	defer func() { check(observer.close()) }()
+	// count returns the number of databases and of sessions that the test s has.
+	count := func(s *server) (databases, sessions int) {
+		check(observer.admin.QueryRow(`SELECT
+			(SELECT count(*) FROM pg_database WHERE starts_with(datname, $1)),
+			(SELECT count(*) FROM pg_stat_activity WHERE application_name = $1)`, s.databases.Prefix).Scan(&databases, &sessions))
+		return databases, sessions
+	}
+	// test makes a test with a template, a kept copy and a copy that outlasts the template.
+	test := func(usesRoles bool) *server {
+		s, err := open()
+		check(err)
+		if usesRoles {
+			check(s.useRoles())
+		}
+		template, err := s.create("")
+		check(err)
+		check(template.Freeze())
+		kept, err := template.Copy()
+		check(err)
+		last, err := template.Copy()
+		check(err)
+		check(errors.Join(kept.Close(), template.Close(), last.Close(), s.close()))
+		for _, sessions := count(s); sessions > 0; _, sessions = count(s) {
+			time.Sleep(10 * time.Millisecond)
+		}
+		return s
+	}
+	first := test(false)
+	if left, _ := count(first); left != 3 {
+		t.Errorf("a test leaves %d databases, want 3", left)
+	}
+	second := test(true)
+	if left, _ := count(first); left != 0 {
+		t.Errorf("the next test leaves %d of these databases", left)
+	}
+	if left, _ := count(second); left != 0 {
+		t.Errorf("a test with roles leaves %d databases", left)
 	}
 }

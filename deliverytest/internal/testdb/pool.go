@@ -36,6 +36,13 @@ func (p *Pool[Database]) Take() *Database {
 	return d
 }
 
+// IsClosed reports whether Close has been called.
+func (p *Pool[Database]) IsClosed() bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.isClosed
+}
+
 // Close empties the pool for good, and returns the databases that it held. The caller must drop them.
 func (p *Pool[Database]) Close() []*Database {
 	p.mu.Lock()
