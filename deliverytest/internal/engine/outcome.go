@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -167,7 +168,9 @@ func (t *Test) executeOnce(scenario *plan.Scenario, share int) *execution {
 		e.want, err = scripts[scenario.Script](r, scenario.Messages)
 		e.got, err = r.snapshotUnless(err)
 		e.tolerance = r.tolerance()
-		e.OwnTopics = r.ownTopics()
+		if t.hasUnusualMessage(e.got) {
+			e.OwnTopics = r.ownTopics()
+		}
 		return err
 	})
 	e.Err = err
@@ -196,6 +199,14 @@ func (t *Test) executeOnce(scenario *plan.Scenario, share int) *execution {
 		e.Err = &judge.Problem{Kind: judge.Unreached, Text: r.faults.Missed()}
 	}
 	return e
+}
+
+// hasUnusualMessage reports whether got has a message on a topic to which the fault-free run has not
+// published. Only the advice for such a message needs [judge.Outcome.OwnTopics].
+func (t *Test) hasUnusualMessage(got state.Snapshot) bool {
+	return slices.ContainsFunc(got, func(e state.Entry) bool {
+		return strings.HasPrefix(e.Source, state.TopicPrefix) && !t.FinalState().Has(e.Source)
+	})
 }
 
 // Outcomes waits for the runs of a scenario, or makes those runs, and returns how the final state
@@ -232,7 +243,6 @@ func (t *Test) compare(scenario *plan.Scenario, e *execution) *judge.Outcome {
 	if e.Err != nil {
 		return &e.Outcome
 	}
-	hasFailedRequest := t.Method == plan.Requests && len(e.want) == 2 && !scenario.IsConcurrent()
 	var plainer []state.Difference
 	if scenario.Plainer != nil {
 		for _, o := range t.Outcomes(scenario.Plainer) {
@@ -240,10 +250,7 @@ func (t *Test) compare(scenario *plan.Scenario, e *execution) *judge.Outcome {
 		}
 	}
 	differs := func() bool {
-		e.Differences, e.Tolerated = e.tolerance.Differences(t.placeholders.Diff, e.want, e.got)
-		e.Differences = slices.DeleteFunc(e.Differences, func(d state.Difference) bool {
-			return slices.ContainsFunc(plainer, func(other state.Difference) bool { return other.Name == d.Name })
-		})
+		t.findDifferences(e, plainer)
 		return len(e.Differences) > 0
 	}
 	if scenario.Swap > 0 && differs() {
@@ -257,8 +264,24 @@ func (t *Test) compare(scenario *plan.Scenario, e *execution) *judge.Outcome {
 			// The error has the trace of the fault-free run.
 			return &judge.Outcome{Err: &judge.Problem{Kind: judge.Misuse, Text: err.Error()}}
 		}
-		differs()
+		t.findDifferences(e, plainer)
 	}
+	return t.completeOutcome(scenario, e)
+}
+
+// findDifferences sets e.Differences and e.Tolerated from the final state of e. It leaves out the
+// differences with the same name as one in plainer; see [plan.Scenario.Plainer].
+func (t *Test) findDifferences(e *execution, plainer []state.Difference) {
+	e.Differences, e.Tolerated = e.tolerance.Differences(t.placeholders.Diff, e.want, e.got)
+	e.Differences = slices.DeleteFunc(e.Differences, func(d state.Difference) bool {
+		return slices.ContainsFunc(plainer, func(other state.Difference) bool { return other.Name == d.Name })
+	})
+}
+
+// completeOutcome returns the outcome of e, a run of the given scenario, after [Test.findDifferences]. It
+// adds the other wrong results, such as a wrong order.
+func (t *Test) completeOutcome(scenario *plan.Scenario, e *execution) *judge.Outcome {
+	hasFailedRequest := t.Method == plan.Requests && len(e.want) == 2 && !scenario.IsConcurrent()
 	if hasFailedRequest && len(e.Differences) > 0 {
 		t.compareWithBothEnds(e)
 	}

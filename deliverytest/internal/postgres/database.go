@@ -56,6 +56,9 @@ func (s *server) create(template string) (*database, error) {
 	if template != "" {
 		statement += " TEMPLATE " + template
 	}
+	if s.copiesFiles {
+		statement += " STRATEGY FILE_COPY"
+	}
 	_, err := s.admin.Exec(statement)
 	if pqErr := new(pq.Error); errors.As(err, &pqErr) && pqErr.Code == "42501" {
 		return nil, fmt.Errorf("creating a database: %w; run ALTER ROLE %s CREATEDB", err, pq.QuoteIdentifier(s.url.User.Username()))
@@ -74,6 +77,22 @@ func (s *server) create(template string) (*database, error) {
 func (d *database) dropLater() {
 	d.db.Close()
 	d.server.databases.DropLater(d.name)
+}
+
+// discard is like [database.dropLater], for a database that is closed as its test ends. On the temporary
+// server it leaves the database, so that the test need not wait for the drop. The next test drops it in
+// the background, or it goes with the server. A database that may keep a role from being dropped is
+// never left.
+func (d *database) discard() {
+	s := d.server
+	s.mu.Lock()
+	mayLeave := s.isTemporary && !s.usesRoles
+	s.mu.Unlock()
+	if mayLeave {
+		d.db.Close()
+	} else {
+		d.dropLater()
+	}
 }
 
 // sequences is the query for the object ID, the maximum and the last value of each ascending

@@ -48,7 +48,7 @@ func New() *op.Database {
 //
 // The names of the test's databases start with a random prefix, which is also the application name
 // of the test's own sessions. So if no session has the prefix of a database as its application
-// name, a killed test has left that database behind.
+// name, a test that has ended has left that database behind.
 type server struct {
 	// url is the URL with which the library connects to the server. It includes the password.
 	url *url.URL
@@ -63,11 +63,15 @@ type server struct {
 	// searchPath is the server's default search_path. The library's own sessions keep it, whatever
 	// a migration sets, because the table names in a snapshot depend on it.
 	searchPath string
+	// copiesFiles is true if CREATE DATABASE is to use the strategy FILE_COPY; see [prefersFileCopy].
+	copiesFiles bool
 	// admin is a connection pool for the database in url. It creates and drops the other databases.
 	admin *sql.DB
 	// presence is a session that stays open while the test runs, to show other tests that this
 	// test's databases are in use. It also holds the advisory lock on roles.
 	presence *sql.Conn
+	// sweeping counts the goroutines that drop the databases which other tests have left.
+	sweeping sync.WaitGroup
 
 	// mu guards usesRoles.
 	mu sync.Mutex
@@ -80,7 +84,7 @@ type server struct {
 var temporaryURL = sync.OnceValues(startTemporary)
 
 // open connects to the server that the environment variable [Variable] names, or else to a
-// temporary server. It drops the databases and roles that killed tests have left on the server.
+// temporary server. It drops the databases and roles that other tests have left on the server.
 func open() (*server, error) {
 	address := os.Getenv(Variable)
 	if address == "" {
@@ -110,11 +114,20 @@ func open() (*server, error) {
 		return nil, fmt.Errorf("cannot connect to PostgreSQL at %s: %w", s.address, err)
 	}
 	_, err = s.admin.Exec(advanceTransactions)
-	if err := cmp.Or(err, s.admin.QueryRow("SHOW search_path").Scan(&s.searchPath), s.sweep()); err != nil {
+	err = cmp.Or(err,
+		s.admin.QueryRow("SHOW search_path").Scan(&s.searchPath),
+		s.admin.QueryRow(prefersFileCopy).Scan(&s.copiesFiles),
+		s.sweep())
+	if err != nil {
 		return nil, errors.Join(err, s.close())
 	}
 	return s, nil
 }
+
+// prefersFileCopy is the query that reports whether the strategy FILE_COPY creates a database faster
+// than the default of PostgreSQL 15 and later, which writes each page to the log. FILE_COPY needs half
+// the processor time, but forces two checkpoints, which are only cheap without fsync.
+const prefersFileCopy = `SELECT current_setting('server_version_num')::int >= 150000 AND NOT current_setting('fsync')::bool`
 
 // advanceTransactions is the statement that raises a new server's transaction ID to 2,000, as on a
 // server that has run for a while. A service may store transaction IDs, and the library does not
@@ -170,17 +183,25 @@ func connect(url string) (*sql.DB, error) {
 	return sql.OpenDB(connector), nil
 }
 
-// sweep drops the databases that killed tests of the same user have left on the server, and the
-// roles that no running test needs.
+// sweep drops the databases that other tests of the same user have left on the server, and the roles
+// that no running test needs. On the temporary server it drops the databases in the background, since
+// no role depends on them; see [database.discard].
 func (s *server) sweep() error {
 	names, err := column[string](s.admin, `
 		SELECT datname FROM pg_database d
 		WHERE pg_get_userbyid(datdba) = current_user
 			AND NOT EXISTS (SELECT FROM pg_stat_activity WHERE application_name = substring(d.datname FROM '(.*)_'))`)
-	for _, name := range names {
-		if testdb.PrefixOf(name) != "" {
-			_ = s.drop(name) // another test may be dropping it too; if not, a later test tries again
+	s.sweeping.Add(1)
+	go func() {
+		defer s.sweeping.Done()
+		for _, name := range names {
+			if testdb.PrefixOf(name) != "" {
+				_ = s.drop(name) // another test may be dropping it too; if not, a later test tries again
+			}
 		}
+	}()
+	if !s.isTemporary {
+		s.sweeping.Wait()
 	}
 	return cmp.Or(err, s.sweepRoles())
 }
@@ -204,5 +225,6 @@ func (s *server) close() error {
 	if s.usesRoles {
 		err = errors.Join(err, s.sweep())
 	}
+	s.sweeping.Wait()
 	return errors.Join(err, s.presence.Close(), s.admin.Close())
 }

@@ -4,8 +4,10 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"os"
 	"slices"
 	"testing"
+	"time"
 )
 
 // TestRefill checks that Rows sees all changes to a used copy, and that the next copy behaves like
@@ -82,5 +84,92 @@ func TestRefill(t *testing.T) {
 		if next, got := use(probe); (next == used) != isRefilled || fmt.Sprint(got) != fmt.Sprint(want) {
 			t.Errorf("after %s in %s, got %s with\n%v\nwant\n%v", statements, used, next, got, want)
 		}
+	}
+}
+
+// TestStrategiesOfCopy checks that a copy has the rows that the server has not yet written to its
+// files, whether it is made from those files or not.
+func TestStrategiesOfCopy(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it needs a server")
+	}
+	check := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	s, err := open()
+	check(err)
+	defer func() { check(s.close()) }()
+	for _, s.copiesFiles = range []bool{s.copiesFiles, false} {
+		template, err := s.create("")
+		check(err)
+		defer template.Close()
+		_, err = template.db.Exec("CREATE TABLE logged AS SELECT 1 AS n; CREATE UNLOGGED TABLE unlogged AS SELECT 2 AS n")
+		check(err)
+		check(template.Freeze())
+		c, err := template.newCopy()
+		check(err)
+		defer c.Close()
+		got, err := column[int](c.db, "SELECT logged.n + unlogged.n FROM logged, unlogged")
+		if err != nil || len(got) != 1 || got[0] != 3 {
+			t.Errorf("if copiesFiles is %v, got %v and the error %v", s.copiesFiles, got, err)
+		}
+	}
+}
+
+// TestLeftDatabases checks which databases a test leaves on the temporary server, and that the next
+// test drops them.
+func TestLeftDatabases(t *testing.T) {
+	if testing.Short() || os.Getenv(Variable) != "" {
+		t.Skip("it needs the temporary server")
+	}
+	check := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	observer, err := open()
+	check(err)
+	defer func() { check(observer.close()) }()
+	// count returns the number of databases and of sessions that the test s has.
+	count := func(s *server) (databases, sessions int) {
+		check(observer.admin.QueryRow(`SELECT
+			(SELECT count(*) FROM pg_database WHERE starts_with(datname, $1)),
+			(SELECT count(*) FROM pg_stat_activity WHERE application_name = $1)`, s.databases.Prefix).Scan(&databases, &sessions))
+		return databases, sessions
+	}
+	// test makes a test with a template, a kept copy and a copy that outlasts the template.
+	test := func(usesRoles bool) *server {
+		s, err := open()
+		check(err)
+		if usesRoles {
+			check(s.useRoles())
+		}
+		template, err := s.create("")
+		check(err)
+		check(template.Freeze())
+		kept, err := template.Copy()
+		check(err)
+		last, err := template.Copy()
+		check(err)
+		check(errors.Join(kept.Close(), template.Close(), last.Close(), s.close()))
+		for _, sessions := count(s); sessions > 0; _, sessions = count(s) {
+			time.Sleep(10 * time.Millisecond)
+		}
+		return s
+	}
+	first := test(false)
+	if left, _ := count(first); left != 3 {
+		t.Errorf("a test leaves %d databases, want 3", left)
+	}
+	second := test(true)
+	if left, _ := count(first); left != 0 {
+		t.Errorf("the next test leaves %d of these databases", left)
+	}
+	if left, _ := count(second); left != 0 {
+		t.Errorf("a test with roles leaves %d databases", left)
 	}
 }
