@@ -44,6 +44,13 @@ func TestLibraries(t *testing.T) {
 			paths = append(paths, path)
 		}
 	}
+	for _, o := range catalog.RankedOptions() {
+		for _, path := range o.Packages {
+			if s.unverified[path] == "" && !slices.Contains(paths, path) {
+				paths = append(paths, path)
+			}
+		}
+	}
 	s.pkgs, err = loadTypes(librariesDir, paths)
 	if err != nil {
 		t.Error(err)

@@ -12,7 +12,8 @@ import (
 	"github.com/deliverylint/deliverylint/internal/result/rulename"
 )
 
-// This file finds the queues, messages, consumers, jobs and tables that have become less durable.
+// This file finds the queues, messages, consumers, jobs and tables that have become less durable,
+// and the topics that have lost their single order.
 
 // A Declaration is a place that gives or withholds a [catalog.Guarantee].
 type Declaration struct {
@@ -42,8 +43,10 @@ func (x *extractor) declarations() (list []Declaration) {
 			continue
 		}
 		for _, d := range f.Declarations {
-			unless := catalog.GuaranteeOf(d.Guarantee).Unless
-			if d.IsDefault && hasLoose[scope{d.Guarantee, d.Library}] || unless != "" && hasOption[unless] {
+			g := catalog.GuaranteeOf(d.Guarantee)
+			mayBeOverridden := d.IsDefault && hasLoose[scope{d.Guarantee, d.Library}]
+			mayBeNeedless := g.Unless != "" && hasOption[g.Unless] || g.Orders && x.IR.Catalog.Topic(d.Name).Unordered
+			if mayBeOverridden || mayBeNeedless {
 				d.Strength = catalog.UnknownStrength
 			}
 			list = append(list, Declaration{d.Guarantee, d.Name, d.Strength, x.place(f, d.Pos), d.IsDefault})
@@ -95,8 +98,11 @@ func weakenedDeclarations(oldFlows, newFlows []Flow) (losses []Loss) {
 		}
 		g := catalog.GuaranteeOf(now[j].Guarantee)
 		l := Loss{Rule: rulename.EarlyAck, Subject: g.Subject, After: g.After, Harm: g.Harm, Path: []Call{now[j].At}, Former: []Call{old[i].At}}
-		if g.Publishes {
+		switch {
+		case g.Publishes:
 			l.Rule = rulename.PublishOutsideTx
+		case g.Orders:
+			l.Rule = rulename.AssignState
 		}
 		if name := old[i].Name; name != "" {
 			l.Subject += " " + name

@@ -171,7 +171,7 @@ func (b *funcBuilder) rankedUses(instr ssa.Instruction) (uses []rankedUse) {
 		if field, ok := i.Addr.(*ssa.FieldAddr); ok {
 			owner, symbol := optionField(field)
 			for _, o := range catalog.FindRankedOptions(symbol) {
-				add(o, owner, b.fieldConstant(owner, o.Name), i.Val)
+				add(o, owner, b.nameOfStruct(owner, o.Name), i.Val)
 			}
 		}
 	case *ssa.MapUpdate:
@@ -268,8 +268,13 @@ func (b *funcBuilder) constantInAnyCall(v ssa.Value) (string, bool) {
 	return b.constant(defs.InAnyCall(ssax.Unbox(v)))
 }
 
-// nameIn returns the constant v, or "" if it is none.
+// nameIn returns the constant v, or the only one in a list of variadic arguments. It returns "" if there is none.
 func (b *funcBuilder) nameIn(v ssa.Value) string {
+	if list, isList := v.(*ssa.Slice); isList {
+		if names, _ := ssax.VariadicArgs(list); len(names) == 1 {
+			v = names[0]
+		}
+	}
 	if name, ok := b.constantInAnyCall(v); ok {
 		return name
 	}
@@ -296,6 +301,27 @@ func optionField(field *ssa.FieldAddr) (owner ssa.Value, symbol catalog.Symbol) 
 		return owner, symbol
 	}
 	return field.X, symbol
+}
+
+// nameOfStruct returns the constant that names what the struct owner describes, or "". name is [catalog.RankedOption.Name].
+//
+//	kafka.TopicConfig{Topic: "orders", NumPartitions: 1}
+//	admin.CreateTopic("orders", &sarama.TopicDetail{NumPartitions: 1}, false)
+func (b *funcBuilder) nameOfStruct(owner ssa.Value, name string) string {
+	index, err := strconv.Atoi(name)
+	if err != nil || owner.Referrers() == nil {
+		return b.fieldConstant(owner, name)
+	}
+	var names []string
+	for call := range ssax.Uses[*ssa.Call](owner) {
+		if calleeSymbol(&call.Call).Package == ssax.TypeSymbol(owner.Type()).Package {
+			names = append(names, b.nameIn(argAt(&call.Call, index)))
+		}
+	}
+	if len(names) != 1 {
+		return ""
+	}
+	return names[0]
 }
 
 // fieldConstant returns the constant that the function stores in the named field of owner, or "".

@@ -34,6 +34,8 @@ type Guarantee struct {
 	Subject, Before, After, Harm string
 	// Publishes reports whether it concerns the sender of a message.
 	Publishes bool
+	// Orders reports whether it concerns the order of a topic's messages, and not their loss.
+	Orders bool
 	// Unless names a [RetryOption] with which a weak value may do no harm.
 	Unless  string
 	Options []*RankedOption
@@ -46,7 +48,8 @@ type RankedOption struct {
 	// One of these lists is set. Funcs holds Func or Type.Method, where the type * is any. Literals holds
 	// struct or map types, Fields paths such as Type.Field.Field, and Keys the keys of any map.
 	Funcs, Literals, Fields, Keys []string
-	// Name is the index of the argument, or the field, that names the queue or consumer.
+	// Name is the index of the argument, or the field, that names the queue, topic or consumer.
+	// For a field, that is an argument of the library call which is given its struct.
 	Name string
 	// Args are the arguments of a function that hold the value.
 	Args []int
@@ -74,6 +77,8 @@ func (o *RankedOption) StrengthOf(value string, isConstant bool) Strength {
 		return Weak
 	case isConstant && slices.Contains(o.Strong, value):
 		return Strong
+	case isConstant && n > 0 && slices.Contains(o.Weak, "+"):
+		return Weak
 	case isConstant && n > 0 && slices.Contains(o.Strong, "+"), slices.Contains(o.Strong, "*"):
 		return Strong
 	}
@@ -107,6 +112,7 @@ var guarantees = sync.OnceValue(func() map[string]Guarantee {
 		textField("harm", "", func(g *Guarantee) *string { return &g.Harm }),
 		textField("unless", "", func(g *Guarantee) *string { return &g.Unless }),
 		truthField("publishes", "", func(g *Guarantee) *bool { return &g.Publishes }),
+		truthField("orders", "", func(g *Guarantee) *bool { return &g.Orders }),
 		{key: "options", put: func(p *problems, g *Guarantee, v pair) {
 			for _, item := range p.items(v) {
 				o := &RankedOption{Is: UnknownStrength, UnlessArg: NoArg}

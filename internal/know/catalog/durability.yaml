@@ -1,4 +1,4 @@
-# The options that decide whether a message outlives a failure. durability.go defines the keys.
+# The options that decide whether a message outlives a failure, and keeps its place. durability.go defines the keys.
 # A comparison reports a declaration that was strong and is now weak. Any other value is undecided.
 
 durable-queue:
@@ -124,3 +124,16 @@ retried-job:
     - {packages: [github.com/hibiken/asynq], funcs: [MaxRetry], args: [0], strong: ["+"], weak: ["0", "-1"]}
     - {packages: [github.com/riverqueue/river], literals: [InsertOpts, Config], is: strong, default: true}
     - {packages: [github.com/riverqueue/river], fields: [InsertOpts.MaxAttempts, Config.MaxAttempts], strong: ["0", "+"], weak: ["1"]}
+
+# Kafka orders the messages of one partition only.
+single-partition:
+  subject: the topic
+  before: had one partition
+  after: it has several
+  harm: messages without a common key may be reordered
+  orders: true
+  options:
+    - {packages: [github.com/segmentio/kafka-go], fields: [TopicConfig.NumPartitions], name: Topic, strong: ["1"], weak: ["+"]}
+    - {packages: [github.com/confluentinc/confluent-kafka-go/v2/kafka, github.com/confluentinc/confluent-kafka-go/kafka], fields: [TopicSpecification.NumPartitions], name: Topic, strong: ["1"], weak: ["+"]}
+    - {packages: [github.com/IBM/sarama, github.com/Shopify/sarama], fields: [TopicDetail.NumPartitions], name: "0", strong: ["1"], weak: ["+"]}
+    - {packages: [github.com/twmb/franz-go/pkg/kadm], funcs: [Client.CreateTopic, Client.CreateTopics], name: "4", args: [1], strong: ["1"], weak: ["+"]}
