@@ -80,6 +80,8 @@ type Func struct {
 	RetryOptions []RetryOption
 	// Declarations lists the options that make a queue, message or consumer more or less durable.
 	Declarations []Declaration
+	// MessageIDs says which IDs the messages have that the function passes on or returns.
+	MessageIDs []MessageID
 	// Synthetic reports whether the function has no source, as with a method wrapper.
 	Synthetic bool
 	// LoopBody reports whether the function is the body of a range over a function.

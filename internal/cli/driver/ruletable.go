@@ -63,7 +63,8 @@ func ruleTable() []report.Rule {
 var removedProtections = map[string]string{
 	rulename.PublishOutsideTx: `  - An outbox row is no longer stored, has left the transaction of its change, or has an error
     ignored that does not fail the commit. One that now gives way to an earlier row gets a note.
-  - A message or exchange is no longer durable, or a producer waits only for the leader.`,
+  - A message or exchange is no longer durable, or a producer waits only for the leader.
+  - A step after a commit had a context that outlived the request, and now ends with it.`,
 	rulename.CheckThenAct: `  - A lock or a status check is dropped or weakened, or a handler's guard admits a duplicate.
     A lock that an argument turns on and off is not compared.
   - A lock or an inbox row has left the transaction of its work.
@@ -72,11 +73,14 @@ var removedProtections = map[string]string{
   - Two consumers now share the scope of an inbox.`,
 	rulename.MissingInbox: `  - An inbox row, a conflict clause or a unique key is dropped, or its table is no longer durable.
   - The key gains a random value, a time, a host, an address or a position, or comes from another field.
-  - The lookup no longer finds the record: their keys differ, or it has a time window.`,
+  - The lookup no longer finds the record: their keys differ, or it has a time window.
+  - The ID by which a broker drops the copies of a message was stable, and is now random or gone.`,
 	rulename.AssignState: `  - A version check is dropped, reversed or weakened, or a guard admits a further state.
   - The version is no longer stored, or the current time replaces it.
-  - A partition key comes from another field, or messages now run in goroutines.`,
+  - A partition key comes from another field, or messages now run in goroutines.
+  - A topic that the program creates had one partition, and now has more.`,
 	rulename.EarlyAck: `  - A message is now acknowledged before its work, or after that work has failed.
+  - A message is no longer acknowledged after its work has succeeded.
   - A failure that was retried now gives the message up, with no copy kept.
   - A queue, stream or consumer is less durable, a new consumer starts at the newest message,
     or a job has one attempt.`,

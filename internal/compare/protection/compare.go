@@ -183,6 +183,9 @@ func (c *comparison) compareStep(was, is *Step) {
 		c.compareIdentity(was, is)
 		c.comparePartition(was, is)
 		c.compareLookup(was, is)
+		c.compareMessageID(was, is)
+		c.compareFollowUp(was, is)
+		c.compareSuccess(was, is)
 	}
 }
 

@@ -10,7 +10,9 @@
 //
 // Some facts say what a protection means: which fields make up a key (keys.go), which stored states
 // and versions a guard admits (admissions.go), which rows a relay selects and in which order
-// (polls.go), and whether messages take their turn (overlap.go).
+// (polls.go), and whether messages take their turn (overlap.go). Others say whether a broker can drop
+// the copies of a publish (messageids.go), whether a step after a commit outlives its request
+// (requestcontexts.go), and whether a success is acknowledged (successes.go).
 //
 // A [Change] pairs the flows and steps of two revisions by operation and table. Names only
 // break ties. It returns a [Loss] for each fact that a remaining step has lost, unless the
@@ -64,6 +66,11 @@
 //   - A Redis consumer stops reclaiming pending entries, or a write to Redis outside a handler
 //     drops its error.
 //   - An option falls back to its default in one function, while another function still sets it.
+//
+// Message IDs, contexts and acknowledgements (messageids.go, requestcontexts.go, successes.go):
+//   - An ID becomes the time in seconds, or becomes random in a function that also formats the time.
+//   - A context reaches its step in a field, in an option, or in an outgoing HTTP request.
+//   - One case of a handler loses its acknowledgement, while the work of another keeps it.
 //
 // Pairing the revisions (match.go, shared.go):
 //   - A faulty consumer gains a case.

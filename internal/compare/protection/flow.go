@@ -151,6 +151,7 @@ type Step struct {
 	// Collides says which earlier row may keep that of an outbox from being stored.
 	Collides collision
 	KeyFacts
+	FollowUp FollowUp
 
 	// Names lists the constants that may name the event of a publish or outbox write. Filters
 	// describes the branches that may leave out that event although its change is stored.
@@ -208,6 +209,8 @@ type Outcomes struct {
 	Unaware int
 	// UnclaimedWork says, for each of [claimErrors], whether the work that a claim guards runs if the claim fails.
 	UnclaimedWork [len(claimErrors)]fate
+	// OnSuccess says how a handler answers its message once the step has succeeded.
+	OnSuccess Success
 	// NoRowFails reports whether changing no row leads to an error, and CountDropped whether
 	// the row count is discarded.
 	NoRowFails, CountDropped bool

@@ -51,6 +51,8 @@ type KeyFacts struct {
 	Topics  []string
 	// Partition is the partition key of a publish, or what an outbox row holds for it.
 	Partition Key
+	// MessageID is the ID by which the broker drops the copies of a publish.
+	MessageID MessageID
 	// Record holds the columns by which a lookup finds the row of a later insert, or that insert's values for them.
 	Record []ColumnKey
 	// Window names the column that such a lookup requires to be recent, or is "".
@@ -61,7 +63,7 @@ type KeyFacts struct {
 func (b *builder) setKeys(o *occurrence) {
 	switch n := last(o.path).Node; {
 	case o.Role == publish:
-		o.Partition = b.partitionKeyOf(o.path)
+		o.Partition, o.MessageID = b.partitionKeyOf(o.path), b.messageIDOf(o)
 	case o.Role == outbox:
 		o.Partition = b.keyOfColumns(o, b.partitionColumns(o.Target))
 	case o.Role == inbox && o.effect == nil:

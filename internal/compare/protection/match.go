@@ -69,9 +69,10 @@ func protections(f *Flow, s *Step) string {
 	return fmt.Sprint(s.Statement, s.CountDropped, s.Report, s.Assigned, sorted(facts))
 }
 
-// meaning describes what s admits and what its keys are made of, so that steps which differ only in that may change places.
+// meaning describes what s admits, what its keys are made of and what ends its context,
+// so that steps which differ only in that may change places.
 func meaning(_ *Flow, s *Step) string {
-	facts := []string{fmt.Sprint(s.Identity.Fields, s.Identity.Consts, s.Partition.Fields)}
+	facts := []string{fmt.Sprint(s.Identity.Fields, s.Identity.Consts, s.Partition.Fields, s.MessageID.Kind, s.FollowUp.Context)}
 	for _, a := range s.Admissions {
 		admitted := slices.DeleteFunc(slices.Clone(a.States), func(answer StateAnswer) bool { return answer.Match == a.Other })
 		facts = append(facts, fmt.Sprint(a.Column, admitted, a.Other, a.Older))

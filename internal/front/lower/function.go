@@ -78,6 +78,7 @@ func (b *funcBuilder) build(parent *ir.Func) {
 	b.deps.recordOutflows()
 	b.recordRetryOptions()
 	b.recordDeclarations()
+	b.recordMessageIDs()
 	b.deps.resolveDeltas()
 	b.recordStores()
 	b.recordPayloads()

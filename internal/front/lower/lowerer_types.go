@@ -19,9 +19,9 @@ type typeInfo struct {
 	cat       *catalog.Catalog
 	analyzed  map[*types.Package]bool
 	envelopes map[*types.Named]string // the broker of each
-	// These cache isData, hasNoLineage and isRequest.
-	data, noLineage, requests typeTest
-	payloads                  memo.Map[*types.Named, *ir.Payload] // caches findPayload
+	// These cache isData, hasNoLineage, isRequest and holdsMessageID.
+	data, noLineage, requests, idHolders typeTest
+	payloads                             memo.Map[*types.Named, *ir.Payload] // caches findPayload
 	// isUnknownMessage is [Lowerer.isUnknownMessage].
 	isUnknownMessage func(types.Type) bool
 }
@@ -198,6 +198,12 @@ func (ti *typeInfo) computeNoLineage(t types.Type) bool {
 
 // isRequest is [ssax.IsRequest].
 func (ti *typeInfo) isRequest(t types.Type) bool { return ti.requests.get(t, ssax.IsRequest) }
+
+// holdsMessageID reports whether t is among the [catalog.MessageIDHolders], points to one, or is a list of them.
+func (ti *typeInfo) holdsMessageID(t types.Type) bool {
+	named := ssax.NamedOf(t)
+	return named != nil && ti.idHolders.get(named, func(t types.Type) bool { return catalog.MessageIDHolders.Has(ssax.QualifiedName(t)) })
+}
 
 // mayBeStore reports whether a method of t may query a store rather than inspect
 // its receiver.

@@ -11,10 +11,11 @@ import (
 // IsNondeterministic reports whether f returns a different value on every call,
 // such as a random ID or the current time.
 func IsNondeterministic(f *types.Func) bool {
-	if f == nil || f.Pkg() == nil {
-		return false
-	}
-	path, name := f.Pkg().Path(), f.Name()
+	return f != nil && f.Pkg() != nil && IsGenerator(f.Pkg().Path(), f.Name())
+}
+
+// IsGenerator is like [IsNondeterministic], given the import path and the name of a function or method.
+func IsGenerator(path, name string) bool {
 	if catalog.ClockAndRandomPackages.Has(path) {
 		return catalog.ClockAndRandomFuncs.Has(path + "." + name)
 	}

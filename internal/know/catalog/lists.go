@@ -224,6 +224,8 @@ const (
 	ConcurrencyLimits  List = "concurrency-limits"  // admit as many goroutines or deliveries at once as their first argument says (func)
 	CancelableContexts List = "cancelable-contexts" // derive a context that ends when the code cancels it (func)
 	ContextOptions     List = "context-options"     // make an option that gives a context to a call (func)
+	DerivedContexts    List = "derived-contexts"    // return a context that ends with the one that they are given (func)
+	RequestCopiers     List = "request-copiers"     // return an HTTP request with another context (func)
 	GateStates         List = "gate-states"         // only tell whether it would refuse, unless they take a function (func)
 	Counters           List = "counters"            // change a number in a key-value store, as a rate limiter does (library)
 	ProviderClients    List = "provider-clients"    // call other services, such as those that send webhooks (func or qualified)
@@ -306,6 +308,14 @@ const (
 	connectionTypes    List = "connection-types"    // are their types that are a connection, or make one
 	CommonStdRoots     List = "common-std-roots"    // are the packages whose interface calls are not resolved
 	inertStdPackages   List = "inert-std-packages"  // only compute values or log; a root includes the packages below it (package)
+)
+
+// The IDs by which a broker drops the copies of a message.
+const (
+	MessageIDPackages    List = "message-id-packages"   // are the clients that send such an ID (package)
+	MessageIDHolders     List = "message-id-holders"    // are their messages, headers and options that can hold it (qualified)
+	MessageIDSetters     List = "message-id-setters"    // are the functions, methods and fields that set it, as package.Name, and its headers
+	ContentDeduplicators List = "content-deduplicators" // are the brokers that may compare the bodies of messages without it
 )
 
 // The sources of values that differ in each call. A library is named by the last element of its import path.

@@ -317,6 +317,10 @@ concurrency-limits: ["(*golang.org/x/sync/errgroup.Group).SetLimit", golang.org/
   "...amqp.Channel).Qos", "...amqp091-go.Channel).Qos"]
 cancelable-contexts: [context.WithCancel, context.WithCancelCause]
 context-options: [github.com/nats-io/nats.go.Context]
+derived-contexts: [context.WithCancel..., context.WithTimeout..., context.WithDeadline..., context.WithValue,
+  golang.org/x/sync/errgroup.WithContext, "(go.opentelemetry.io/otel/trace.Tracer).Start",
+  google.golang.org/grpc/metadata.NewOutgoingContext, google.golang.org/grpc/metadata.AppendToOutgoingContext]
+request-copiers: ["(*net/http.Request).WithContext", "(*net/http.Request).Clone"]
 gate-states: ["...gobreaker.CircuitBreaker).State", "...gobreaker/v2.CircuitBreaker...", "(*golang.org/x/time/rate.Limiter).Tokens...",
   "(*golang.org/x/time/rate.Reservation).Delay..."]
 counters: [go-redis.Incr..., go-redis.Decr..., go-redis.HIncrBy..., go-redis-v7.Incr..., go-redis-v7.Decr..., go-redis-v7.HIncrBy...]
@@ -424,6 +428,37 @@ instance-variables: [HOSTNAME, POD_NAME, POD_IP, POD_UID, NODE_NAME, INSTANCE_ID
 peer-funcs: [github.com/gin-gonic/gin.Context.ClientIP, github.com/gin-gonic/gin.Context.RemoteIP, github.com/labstack/echo.Context.RealIP,
   github.com/gofiber/fiber.Ctx.IP, google.golang.org/grpc/peer.FromContext, connectrpc.com/connect.Request.Peer]
 peer-headers: [x-forwarded-for, x-real-ip]
+
+# The IDs by which a broker drops the copies of a message.
+message-id-packages: [github.com/nats-io/nats.go, github.com/nats-io/nats.go/jetstream, github.com/hibiken/asynq,
+  github.com/aws/aws-sdk-go-v2/service/sqs, github.com/aws/aws-sdk-go-v2/service/sns,
+  github.com/aws/aws-sdk-go/service/sqs..., github.com/aws/aws-sdk-go/service/sns...,
+  github.com/Azure/azure-sdk-for-go/sdk/messaging/azservicebus]
+message-id-holders:
+  - github.com/nats-io/nats.go.Msg
+  - github.com/nats-io/nats.go.Header
+  - github.com/nats-io/nats.go.PubOpt
+  - github.com/nats-io/nats.go/jetstream.PublishOpt
+  - github.com/hibiken/asynq.Task
+  - github.com/hibiken/asynq.Option
+  - github.com/aws/aws-sdk-go-v2/service/sqs.SendMessageInput
+  - github.com/aws/aws-sdk-go-v2/service/sns.PublishInput
+  - github.com/aws/aws-sdk-go/service/sqs.SendMessageInput
+  - github.com/aws/aws-sdk-go/service/sns.PublishInput
+  - github.com/Azure/azure-sdk-for-go/sdk/messaging/azservicebus.Message
+message-id-setters:
+  - Nats-Msg-Id
+  - github.com/nats-io/nats.go.MsgId
+  - github.com/nats-io/nats.go/jetstream.WithMsgID
+  - github.com/hibiken/asynq.TaskID
+  - github.com/aws/aws-sdk-go-v2/service/sqs.MessageDeduplicationId
+  - github.com/aws/aws-sdk-go-v2/service/sns.MessageDeduplicationId
+  - github.com/aws/aws-sdk-go/service/sqs.MessageDeduplicationId
+  - github.com/aws/aws-sdk-go/service/sqs.SetMessageDeduplicationId
+  - github.com/aws/aws-sdk-go/service/sns.MessageDeduplicationId
+  - github.com/aws/aws-sdk-go/service/sns.SetMessageDeduplicationId
+  - github.com/Azure/azure-sdk-for-go/sdk/messaging/azservicebus.MessageID
+content-deduplicators: [sqs, sns]
 
 # The sources of values that differ in each call.
 clock-and-random-packages: [time, math/rand, math/rand/v2, crypto/rand]

@@ -34,10 +34,10 @@ func takesRecord(f *ir.Func) bool {
 // isControllerMethod reports whether f finds the request in its receiver.
 func isControllerMethod(f *ir.Func) bool { return f.Method && f.Params[0].Controller }
 
-// isServiceMethod reports whether f has the signature of a method of a generated RPC server:
+// IsServiceMethod reports whether f has the signature of a method of a generated RPC server:
 //
 //	func (s *server) Notify(ctx context.Context, req *NotifyRequest) (*NotifyReply, error)
-func isServiceMethod(f *ir.Func) bool {
+func IsServiceMethod(f *ir.Func) bool {
 	if !f.Method || f.Synthetic || len(f.Params) != 3 {
 		return false
 	}

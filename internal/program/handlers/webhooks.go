@@ -161,7 +161,7 @@ func (set *Set) addRPCWebhooks(check senderCheck) {
 	if check.provider {
 		basis = basisCode
 	}
-	for _, method := range set.nearestCallers(check.in, isServiceMethod) {
+	for _, method := range set.nearestCallers(check.in, IsServiceMethod) {
 		name := baseName(method)
 		if heuristic.CallbackName.Matches(name) && !heuristic.ManagementEndpoint.Matches(name) {
 			set.addWebhook(method, check.broker, basis)
@@ -196,7 +196,7 @@ func (set *Set) RespondsToWebhook(f *ir.Func) bool {
 // choosesResponse reports whether f, the function of h, writes its response or returns the data for it.
 func (set *Set) choosesResponse(f *ir.Func, h Handler) bool {
 	if h.Ack == ir.AckReturn && f.Exchange.Result != ir.NoResult {
-		return set.isEndpoint(f) || isServiceMethod(f)
+		return set.isEndpoint(f) || IsServiceMethod(f)
 	}
 	return h.Ack == ir.AckResponse
 }
