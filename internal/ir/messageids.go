@@ -7,13 +7,20 @@ type MessageID struct {
 	// Node is the ID of the call, or [OfResults].
 	Node int
 	// Values holds the IDs that the function sets itself.
-	Values []*Lineage
+	Values []IDValue
 	// Helpers lists the calls whose results may have an ID.
 	Helpers []int
 	// FromCaller reports whether a parameter may have one.
 	FromCaller bool
 	// IsOpen reports whether other code may set or remove one.
 	IsOpen bool
+}
+
+// An IDValue is a value that a function uses as the ID of a message.
+type IDValue struct {
+	Of *Lineage
+	// IsGenerated reports whether it is sure to contain a random value or the time. Its lineage only says what it may contain.
+	IsGenerated bool
 }
 
 // OfResults is the [MessageID.Node] that stands for the results of a function.

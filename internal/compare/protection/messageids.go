@@ -7,8 +7,8 @@ import (
 
 	"github.com/deliverylint/deliverylint/internal/front/ssax"
 	"github.com/deliverylint/deliverylint/internal/ir"
-	"github.com/deliverylint/deliverylint/internal/ir/cfg"
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
+	"github.com/deliverylint/deliverylint/internal/program/valueflow"
 	"github.com/deliverylint/deliverylint/internal/result/rulename"
 )
 
@@ -35,8 +35,8 @@ const (
 
 // A setID is an ID that the last function of path sets.
 type setID struct {
-	path  []ir.Call
-	value *ir.Lineage
+	path []ir.Call
+	ir.IDValue
 }
 
 // messageIDOf computes [KeyFacts.MessageID] for the publish o.
@@ -45,10 +45,7 @@ func (b *builder) messageIDOf(o *occurrence) MessageID {
 	if at.Func.MessageIDAt(at.Node.ID) == nil {
 		return MessageID{}
 	}
-	entry := at.Node.Entry
-	if entry == nil {
-		entry = b.Calls.ResolveEntry(at.Node)
-	}
+	entry := b.entryOf(at.Node)
 	if entry == nil || !catalog.MessageIDPackages.Has(entry.Symbol.Package) { // a declared publisher may set an ID itself
 		return MessageID{}
 	}
@@ -56,8 +53,10 @@ func (b *builder) messageIDOf(o *occurrence) MessageID {
 	case len(ids) == 0 && isComplete && !catalog.ContentDeduplicators.Has(entry.Broker):
 		return MessageID{Kind: noID}
 	case len(ids) == 1:
-		key, _ := b.dedupeKeyAt(ids[0].path, ids[0].value)
-		kind := b.kindOf(ids[0], key)
+		var key Key
+		origins := b.values.OriginsAt(ids[0].path, ids[0].Of)
+		b.addOrigins(&key, origins)
+		kind := b.kindOf(ids[0], origins)
 		if kind == randomID && (!isComplete || b.storesID(ids[0])) { // it may be a fallback, or name a new row
 			kind = unknownID
 		}
@@ -101,32 +100,28 @@ func (x *extractor) passesArguments(call ir.Call, f *ir.Func) bool {
 	return call.Node.Static == f.Symbol || x.Calls.MayCall(call.Func, call.Node, f.Symbol)
 }
 
-// kindOf classifies an ID, of which key describes the parts. The clock yields a stable one if it names a period.
-func (x *extractor) kindOf(id setID, key DedupeKey) idKind {
-	funcs := x.values.OriginsAt(id.path, id.value).Funcs
+// kindOf classifies an ID with the given origins. The clock yields a stable one if it names a period.
+func (x *extractor) kindOf(id setID, origins valueflow.Origins) idKind {
 	passesThrough := func(match func(*ir.Node) bool) bool {
-		return slices.ContainsFunc(funcs, func(f *ir.Func) bool { return f.Any(match) })
+		return slices.ContainsFunc(origins.Funcs, func(f *ir.Func) bool { return f.Any(match) })
 	}
 	roundsTime := passesThrough(isTimeRounding)
-	if !key.IsGenerated {
-		if roundsTime || len(key.Fields) > 0 || x.isMadeOfInputs(id) {
+	if !origins.IsGenerated {
+		if roundsTime || len(origins.Fields) > 0 || x.isMadeOfInputs(id) {
 			return stableID
 		}
 		return unknownID // it may come from a generator that the catalog lacks
 	}
-	var random []ir.Call
-	mayBePeriod := false
-	for _, f := range x.IR.Lookup(x.values.NondeterminismAt(id.path, id.value)...) {
-		random = append(random, slices.DeleteFunc(f.CallSites(), func(c ir.Call) bool { return !isRandom(c.Node) })...)
-		mayBePeriod = mayBePeriod || f.Any(readsClock) && passesThrough(mayCoarsenTime)
-	}
-	hasOtherPart := len(key.Fields) > 0 || key.IsPartial
-	isOptional := func(c ir.Call) bool { return !alwaysRuns(c, id.path) }
-	mayBeFallback := key.IsPartial || key.HasFallback || key.Fallbacks > 0 || slices.ContainsFunc(random, isOptional)
+	generators := x.IR.Lookup(x.values.NondeterminismAt(id.path, id.Of)...)
+	hasRandom := slices.ContainsFunc(generators, func(f *ir.Func) bool { return f.Any(isRandom) })
+	mayBePeriod := slices.ContainsFunc(generators, func(f *ir.Func) bool { return f.Any(readsClock) }) && passesThrough(mayCoarsenTime)
+	hasOtherPart := len(origins.Fields) > 0 || origins.IsPartial || roundsTime
 	switch {
-	case len(random) == 0 && mayBePeriod && roundsTime:
+	case !hasRandom && mayBePeriod && roundsTime:
 		return stableID
-	case len(random) == 0, mayBePeriod, hasOtherPart && mayBeFallback:
+	case !hasRandom, mayBePeriod:
+		return unknownID
+	case hasOtherPart && !id.IsGenerated: // the random value may be a fallback, or only share a struct or map with the ID
 		return unknownID
 	}
 	return randomID
@@ -134,7 +129,7 @@ func (x *extractor) kindOf(id setID, key DedupeKey) idKind {
 
 // isMadeOfInputs reports whether an ID comes only from constants and from what its entry point is given, such as a request.
 func (x *extractor) isMadeOfInputs(id setID) bool {
-	inputs := x.values.InputsAt(id.path, id.value)
+	inputs := x.values.InputsAt(id.path, id.Of)
 	hasInput := len(inputs.Params) > 0 || inputs.Rest.Has(ir.FromMessage)
 	isOfReceiver := func(r ir.LineageRef) bool { return r.Index == 0 && id.path[0].Func.Method }
 	return hasInput && inputs.Rest&^(ir.FromConst|ir.FromMessage|ir.FromJobID) == 0 && !slices.ContainsFunc(inputs.Params, isOfReceiver)
@@ -142,24 +137,13 @@ func (x *extractor) isMadeOfInputs(id setID) bool {
 
 // storesID reports whether a write may store the random value of an ID. Each run then announces another row.
 func (b *builder) storesID(id setID) bool {
-	generators := b.values.NondeterminismAt(id.path, id.value)
+	generators := b.values.NondeterminismAt(id.path, id.Of)
 	isShared := func(symbol string) bool { return slices.Contains(generators, symbol) }
 	return slices.ContainsFunc(b.steps, func(o *occurrence) bool {
 		return o.effect != nil && o.Role.writes() && slices.ContainsFunc(last(o.data).Node.ArgLineage, func(arg *ir.Lineage) bool {
 			return slices.ContainsFunc(b.values.NondeterminismAt(o.data, arg), isShared)
 		})
 	})
-}
-
-// alwaysRuns reports whether c runs whenever its function takes part in path, or is called from there.
-func alwaysRuns(c ir.Call, path []ir.Call) bool {
-	g := cfg.GraphOf(c.Func)
-	for _, at := range path {
-		if at.Func == c.Func && at.Func.Node(at.Node.ID) == at.Node {
-			return g.AlwaysPrecedes(c.Node, at.Node)
-		}
-	}
-	return len(g.Decisions(c.Node)) == 0
 }
 
 func isTimeRounding(n *ir.Node) bool {
@@ -208,7 +192,8 @@ func (c *comparison) compareMessageID(was, is *Step) {
 	default:
 		return
 	}
-	if !c.gainsClaim() { // that may keep the publish from being repeated
+	mayBeOldPublish := func(s *Step) bool { return s.Target == was.Target && s.MessageID.Kind == stableID }
+	if !c.gainsClaim() && !c.gains(mayBeOldPublish) { // a claim may keep the publish from being repeated
 		c.report(is, l)
 	}
 }

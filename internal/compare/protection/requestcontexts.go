@@ -30,7 +30,8 @@ type FollowUp struct {
 func (b *builder) followUpOf(o *occurrence) FollowUp {
 	isContext := func(arg *ir.Value) bool { return arg != nil && arg.Type == "Context" }
 	standsAlone := o.Role == publish || o.Role == work || o.Role.writes() && o.Place == paths.Outside
-	if !standsAlone || o.Handled || o.Auxiliary || !slices.ContainsFunc(last(o.path).Node.Args, isContext) {
+	n := last(o.path).Node
+	if !standsAlone || o.Handled || o.Auxiliary || !slices.ContainsFunc(n.Args, isContext) || b.entryOf(n).IsIn(catalog.ContextIgnorers) {
 		return FollowUp{}
 	}
 	if !slices.ContainsFunc(o.path, func(c ir.Call) bool { return classify.CanRespond(c.Func) || b.isRPC(c.Func) }) {
@@ -106,6 +107,9 @@ func (x *extractor) findDetachingMiddleware() bool {
 func (c *comparison) compareFollowUp(step, successor *Step) {
 	was, is := step.FollowUp, successor.FollowUp
 	if !was.Context.OutlivesRequest() || is.Context != outcome.OfRequest || step.Target != successor.Target {
+		return
+	}
+	if c.gains(func(s *Step) bool { return s.String() == step.String() }) { // that may be a further attempt, with the old context
 		return
 	}
 	l := Loss{

@@ -150,6 +150,14 @@ func (x *extractor) unitOf(path []ir.Call) int {
 	return 1 + slices.IndexFunc(path, func(c ir.Call) bool { return c.Node.StartsGoroutine() })
 }
 
+// entryOf returns the catalog's entry for the callee of n, also behind an interface of the program, or nil.
+func (x *extractor) entryOf(n *ir.Node) *catalog.Entry {
+	if n.Entry != nil {
+		return n.Entry
+	}
+	return x.Calls.ResolveEntry(n)
+}
+
 // verbOf names the operation of e. A conflict clause or condition does not change it.
 func verbOf(e *ir.Effect) string {
 	switch {

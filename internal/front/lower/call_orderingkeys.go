@@ -156,8 +156,7 @@ func (r *orderingReader) isAnyPartition(m defs.Member, path string) bool {
 // classify describes the key v. Kafka clients hash an empty key like any other, so it
 // counts as missing only if omitsEmpty is set.
 func (r *orderingReader) classify(v defs.Value, omitsEmpty bool) ir.OrderingKey {
-	traced := r.tracer.Trace(v)
-	r.unbound = r.unbound || traced.Unbound
+	traced := r.trace(v)
 	key := ir.OrderingKey{Kind: ir.OrderingVariable, Text: ir.UnknownText()}
 	if texts := r.texts(v); len(texts) == 1 {
 		key.Text = texts[0]
@@ -174,22 +173,28 @@ func (r *orderingReader) classify(v defs.Value, omitsEmpty bool) ir.OrderingKey 
 		key.Kind = ir.OrderingConstant
 	case r.isThrowaway(v.SSA):
 		key.Kind = ir.OrderingPerMessage
-	case r.isGenerated(v, map[defs.Value]bool{}):
+	case isGenerated(v, r.trace, map[defs.Value]bool{}):
 		key.Kind = ir.OrderingGenerated
 	}
 	return key
 }
 
+// trace returns the definitions of v, and notes whether they depend on a caller.
+func (r *orderingReader) trace(v defs.Value) defs.Result {
+	traced := r.tracer.Trace(v)
+	r.unbound = r.unbound || traced.Unbound
+	return traced
+}
+
 // isGenerated reports whether v contains a random value or time from the current call chain.
-func (r *orderingReader) isGenerated(v defs.Value, memo map[defs.Value]bool) bool {
+func isGenerated(v defs.Value, trace func(defs.Value) defs.Result, memo map[defs.Value]bool) bool {
 	if generated, ok := memo[v]; ok {
 		return generated
 	}
 	memo[v] = false
-	traced := r.tracer.Trace(v)
-	r.unbound = r.unbound || traced.Unbound
+	traced := trace(v)
 	memo[v] = len(traced.Defs) > 0 && !slices.ContainsFunc(traced.Defs, func(def defs.Value) bool {
-		generated := func(x ssa.Value) bool { return r.isGenerated(def.With(x), memo) }
+		generated := func(x ssa.Value) bool { return isGenerated(def.With(x), trace, memo) }
 		return def.Shared || !isGenerator(def.SSA) && !slices.ContainsFunc(keyParts(def.SSA), generated)
 	})
 	return memo[v]

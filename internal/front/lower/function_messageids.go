@@ -186,7 +186,18 @@ func (s *idSearch) setHeader(key, value ssa.Value) {
 	}
 }
 
-func (s *idSearch) add(id ssa.Value) { s.found.Values = append(s.found.Values, s.deps.lineage(id)) }
+func (s *idSearch) add(id ssa.Value) {
+	tracer := s.defs.NewTracer(func() {}) // no verdict depends on the answer, so a limit is not recorded
+	traceFully := func(v defs.Value) defs.Result {
+		if traced := tracer.Trace(v); !traced.Incomplete && !traced.Unbound {
+			return traced
+		}
+		return defs.Result{}
+	}
+	s.found.Values = append(s.found.Values, ir.IDValue{
+		Of: s.deps.lineage(id), IsGenerated: isGenerated(defs.Local(id), traceFully, map[defs.Value]bool{}),
+	})
+}
 
 func isIDSetter(s catalog.Symbol) bool {
 	return s.Package != "" && catalog.MessageIDSetters.Has(s.Package+"."+s.Name)

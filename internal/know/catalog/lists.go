@@ -225,6 +225,7 @@ const (
 	CancelableContexts List = "cancelable-contexts" // derive a context that ends when the code cancels it (func)
 	ContextOptions     List = "context-options"     // make an option that gives a context to a call (func)
 	DerivedContexts    List = "derived-contexts"    // return a context that ends with the one that they are given (func)
+	ContextIgnorers    List = "context-ignorers"    // publish even if their context has ended, at least in some versions (library)
 	RequestCopiers     List = "request-copiers"     // return an HTTP request with another context (func)
 	GateStates         List = "gate-states"         // only tell whether it would refuse, unless they take a function (func)
 	Counters           List = "counters"            // change a number in a key-value store, as a rate limiter does (library)

@@ -320,6 +320,7 @@ context-options: [github.com/nats-io/nats.go.Context]
 derived-contexts: [context.WithCancel..., context.WithTimeout..., context.WithDeadline..., context.WithValue,
   golang.org/x/sync/errgroup.WithContext, "(go.opentelemetry.io/otel/trace.Tracer).Start",
   google.golang.org/grpc/metadata.NewOutgoingContext, google.golang.org/grpc/metadata.AppendToOutgoingContext]
+context-ignorers: [amqp091.Publish..., go-rabbitmq.Publish..., gcp-pubsub.Publish]
 request-copiers: ["(*net/http.Request).WithContext", "(*net/http.Request).Clone"]
 gate-states: ["...gobreaker.CircuitBreaker).State", "...gobreaker/v2.CircuitBreaker...", "(*golang.org/x/time/rate.Limiter).Tokens...",
   "(*golang.org/x/time/rate.Reservation).Delay..."]
