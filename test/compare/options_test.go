@@ -3,6 +3,7 @@ package compare
 import (
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/deliverylint/deliverylint"
@@ -13,6 +14,23 @@ func TestSlowOptions(t *testing.T) { checkChanges(t, "options.txtar") }
 
 // TestSlowLooseOptions checks options that are set apart from their declarations.
 func TestSlowLooseOptions(t *testing.T) { checkChanges(t, "loose.txtar") }
+
+// TestSlowUnorderedTopic checks that a topic whose order does not matter may gain partitions.
+func TestSlowUnorderedTopic(t *testing.T) {
+	dir := moduleWithLibraries(t)
+	const topics = "var _ = []kafka.TopicConfig{{Topic: `clicks`, NumPartitions: 1},\n{Topic: `orders`, NumPartitions: 1}}\n"
+	const settings = "topics:\n  clicks: {ordered: false, reason: they are only counted}\n"
+	if err := os.WriteFile(filepath.Join(dir, ".deliverylint.yml"), []byte(settings), 0o666); err != nil {
+		t.Fatal(err)
+	}
+	writePackage(t, dir, "shop", "func Setup() {\n"+topics+"}\n")
+	commitAll(t, dir)
+	writePackage(t, dir, "shop", "func Setup() {\n"+strings.ReplaceAll(topics, "1", "4")+"}\n")
+	found := run(t, deliverylint.Config{Dir: dir, Compare: "HEAD"}).Findings
+	if len(found) != 1 || !strings.HasPrefix(found[0].Message, "the topic orders ") {
+		t.Errorf("got %v, want one finding about orders", found)
+	}
+}
 
 // TestSlowVolatileTable checks that a migration is reported on its line, and that a comment there accepts it.
 func TestSlowVolatileTable(t *testing.T) {

@@ -46,27 +46,22 @@ func (e *Evaluator) LifetimeAt(path []ir.Call, isRPC bool) Lifetime {
 	if !ok {
 		return UnknownLifetime
 	}
-	var found []Lifetime
-	steps := 0
-	parents := func(o pathValue) []pathValue {
-		var list []pathValue
-		if steps++; steps <= limit.DefinitionSteps.Max() {
-			list = e.parentsOf(o)
+	var roots []Lifetime
+	parents := map[pathValue][]pathValue{}
+	for o := range cfg.Reachable(func(o pathValue) []pathValue { return parents[o] }, call.contexts()...) {
+		if len(parents) > limit.DefinitionSteps.Max() {
+			return UnknownLifetime
 		}
-		if len(list) == 0 {
-			found = append(found, o.lifetime(isRPC))
+		parents[o] = e.parentsOf(o)
+		if len(parents[o]) == 0 {
+			roots = append(roots, o.lifetime(isRPC))
 		}
-		return list
 	}
-	for range cfg.Reachable(parents, call.contexts()...) { // parents collects the lifetimes
-	}
-	switch slices.Sort(found); {
-	case len(found) == 0, found[0] == UnknownLifetime:
-		return UnknownLifetime
-	case found[len(found)-1] == OfRequest && found[0] != OfRequest:
+	mayOutlive := slices.ContainsFunc(roots, Lifetime.OutlivesRequest)
+	if len(roots) == 0 || slices.Contains(roots, UnknownLifetime) || mayOutlive && slices.Contains(roots, OfRequest) {
 		return UnknownLifetime
 	}
-	return found[0]
+	return slices.Min(roots)
 }
 
 // parentsOf returns the values that the context o is a copy of, or ends with. It returns none if they are not known.
