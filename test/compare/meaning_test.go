@@ -20,5 +20,8 @@ func TestSlowRequestContexts(t *testing.T) { checkChanges(t, "requestcontexts.tx
 // TestSlowSuccesses compares the revisions in testdata/successes.txtar, which change what a handler does after its work.
 func TestSlowSuccesses(t *testing.T) { checkChanges(t, "successes.txtar") }
 
+// TestSlowPartitions compares the revisions in testdata/partitions.txtar, which change the partitions of a topic.
+func TestSlowPartitions(t *testing.T) { checkChanges(t, "partitions.txtar") }
+
 // TestSlowDetachingMiddleware has a module of its own, since such middleware may serve any endpoint.
 func TestSlowDetachingMiddleware(t *testing.T) { checkChanges(t, "middleware.txtar") }

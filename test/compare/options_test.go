@@ -23,9 +23,11 @@ func TestSlowUnorderedTopic(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(dir, ".deliverylint.yml"), []byte(settings), 0o666); err != nil {
 		t.Fatal(err)
 	}
-	writePackage(t, dir, "shop", "func Setup() {\n"+topics+"}\n")
+	const sends = "func Send() {\n(&kafka.Writer{Topic: `clicks`}).WriteMessages(nil, kafka.Message{})\n" +
+		"(&kafka.Writer{Topic: `orders`}).WriteMessages(nil, kafka.Message{})\n}\n"
+	writePackage(t, dir, "shop", sends+"func Setup() {\n"+topics+"}\n")
 	commitAll(t, dir)
-	writePackage(t, dir, "shop", "func Setup() {\n"+strings.ReplaceAll(topics, "1", "4")+"}\n")
+	writePackage(t, dir, "shop", sends+"func Setup() {\n"+strings.ReplaceAll(topics, "1", "4")+"}\n")
 	found := run(t, deliverylint.Config{Dir: dir, Compare: "HEAD"}).Findings
 	if len(found) != 1 || !strings.HasPrefix(found[0].Message, "the topic orders ") {
 		t.Errorf("got %v, want one finding about orders", found)

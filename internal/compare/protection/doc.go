@@ -66,11 +66,14 @@
 //   - A Redis consumer stops reclaiming pending entries, or a write to Redis outside a handler
 //     drops its error.
 //   - An option falls back to its default in one function, while another function still sets it.
+//   - A topic gains partitions in a later call, or by a count in a map or in one of several calls of a helper.
 //
 // Message IDs, contexts and acknowledgements (messageids.go, requestcontexts.go, successes.go):
-//   - An ID becomes the time in seconds, or becomes random in a function that also formats the time.
+//   - An ID gains a time other than in nanoseconds, becomes random in a function that also formats the time,
+//     or is the hash of a body that gains a random value.
 //   - A context reaches its step in a field, in an option, or in an outgoing HTTP request.
 //   - One case of a handler loses its acknowledgement, while the work of another keeps it.
+//   - A helper comes to report its success by the result that asks for a retry.
 //
 // Pairing the revisions (match.go, shared.go):
 //   - A faulty consumer gains a case.
@@ -80,6 +83,6 @@
 //
 // # Known false losses
 //
-// A harmless change fails if a key moves to another field with the same value, or if only
-// a mutex keeps goroutines in order.
+// A harmless change fails if a key moves to another field with the same value, if only a mutex
+// keeps goroutines in order, or if an assignment restores the single partition that a literal has lost.
 package protection

@@ -102,7 +102,7 @@ func weakenedDeclarations(oldFlows, newFlows []Flow) (losses []Loss) {
 		case g.Publishes:
 			l.Rule = rulename.PublishOutsideTx
 		case g.Orders:
-			l.Rule = rulename.AssignState
+			l.Rule, l.IsNote = rulename.AssignState, !publishesWithoutKey(newFlows, now[j].Name)
 		}
 		if name := old[i].Name; name != "" {
 			l.Subject += " " + name
@@ -111,6 +111,13 @@ func weakenedDeclarations(oldFlows, newFlows []Flow) (losses []Loss) {
 		losses = append(losses, l)
 	}
 	return losses
+}
+
+// publishesWithoutKey reports whether a flow publishes to the named topic without a key that chooses the partition.
+// Otherwise the keys may keep all the order that the consumers need.
+func publishesWithoutKey(flows []Flow, topic string) bool {
+	lacksKey := func(s *Step) bool { return s.Role == publish && s.Target == topic && len(s.Partition.Via) == 0 }
+	return topic != "" && len(find(flows, lacksKey)) > 0
 }
 
 // matchDeclarations pairs the declarations of two revisions. Those of equal strength come first, so that

@@ -121,8 +121,15 @@ func (x *extractor) kindOf(id setID, origins valueflow.Origins) idKind {
 		return unknownID
 	case hasOtherPart && !id.IsGenerated: // the random value may be a fallback, or only share a struct or map with the ID
 		return unknownID
+	case hasOtherPart && passesThrough(x.mayChooseArgument):
+		return unknownID
 	}
 	return randomID
+}
+
+// mayChooseArgument reports whether n calls a generic function of a library, which may return one of its arguments as cmp.Or does.
+func (x *extractor) mayChooseArgument(n *ir.Node) bool {
+	return n.Static != ir.WithoutTypeArgs(n.Static) && x.IR.Funcs[n.Static] == nil
 }
 
 // isMadeOfInputs reports whether an ID comes only from constants and from what its entry point is given, such as a request.

@@ -56,19 +56,24 @@ func (x *extractor) lifetimeAt(path []ir.Call) outcome.Lifetime {
 	return x.Outcomes.LifetimeAt(path[max(level, 0):], level >= 0)
 }
 
-// isRPC reports whether f is a method of an RPC server that no hand-written code calls.
+// isRPC reports whether f is a method of an RPC server that no hand-written code calls or uses as a value.
 func (x *extractor) isRPC(f *ir.Func) bool {
-	isHandWritten := func(c ir.Call) bool { return !c.Func.Synthetic && !x.IR.Generated[c.Func.Pos.File] }
+	isHandWritten := func(c ir.Call) bool {
+		if c.Func.Synthetic {
+			return len(c.Func.Free) > 0 && c.Node.Static != "" // a method value of the server's own type
+		}
+		return !x.IR.Generated[c.Func.Pos.File]
+	}
 	return handlers.IsServiceMethod(f) && !slices.ContainsFunc(x.Calls.Edges().Callers[f], isHandWritten)
 }
 
 // mayBeLeftOut reports whether the settings allow the loss of o, or an outbox row may make up for it.
 func (b *builder) mayBeLeftOut(o *occurrence) bool {
 	if o.Role != publish {
-		return false
+		return o.Role == mark // the relay sends the row again
 	}
 	delivery := b.IR.Catalog.Topic(o.Target).Delivery
-	isStored := slices.ContainsFunc(b.steps, func(earlier *occurrence) bool { return earlier.Role == outbox && precedes(earlier, o) })
+	isStored := slices.ContainsFunc(b.steps, func(other *occurrence) bool { return other.Role == outbox })
 	isExpendable := slices.ContainsFunc(o.path, func(c ir.Call) bool { return c.Func.Expendable != "" })
 	return delivery == catalog.BestEffort || delivery == catalog.Repaired || isStored || isExpendable
 }
@@ -120,8 +125,8 @@ func (c *comparison) compareFollowUp(step, successor *Step) {
 	if was.Context == outcome.Detached {
 		l.Clue = "WithoutCancel"
 	}
-	// Code that has used context.Background() throughout has not singled out this step.
-	hadNoContext := was.Context == outcome.Endless && was.ContextOfChange == outcome.Endless
-	l.IsNote = hadNoContext && !is.IsInGoroutine
+	// Code that has not passed on the context of the request anywhere has not singled out this step.
+	wasSingledOut := was.Context == outcome.Detached || was.ContextOfChange == outcome.OfRequest
+	l.IsNote = !wasSingledOut && !is.IsInGoroutine
 	c.report(successor, l)
 }

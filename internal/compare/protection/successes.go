@@ -24,6 +24,8 @@ type Success struct {
 	Answer successAnswer
 	// At is the call that does so, if there is one.
 	At []Call
+	// MayBeIntended reports whether the handler acknowledges other messages, so that it may give up this one on purpose.
+	MayBeIntended bool
 }
 
 type successAnswer uint8
@@ -53,7 +55,7 @@ func (b *builder) setSuccesses() {
 		}
 		end, answer := b.ackAfterSuccess(o)
 		if answer >= outcome.Sometimes {
-			o.OnSuccess = Success{acknowledged, b.places(end.path)}
+			o.OnSuccess = Success{Answer: acknowledged, At: b.places(end.path)}
 		}
 		if answer == outcome.Never {
 			others = append(others, o)
@@ -127,7 +129,8 @@ func (b *builder) answerWithoutAck(path []ir.Call) Success {
 		case end.How == outcome.Exits:
 		case isRefusal && end.How == outcome.Stops && rejectsDelivery(end.At.Node):
 			if success.Answer == unknownAnswer {
-				success = Success{rejected, b.places(end.At.Path())}
+				asksAgain := end.At.Node.Entry.Kind == catalog.Requeue || settle.AlwaysAsksAgain(end.At.Node)
+				success = Success{rejected, b.places(end.At.Path()), !asksAgain && b.acksWithoutError()}
 			}
 		case end.Marks == 0 && needsAck:
 			success = Success{Answer: unanswered}
@@ -206,6 +209,7 @@ func (c *comparison) compareSuccess(was, is *Step) {
 	switch is.OnSuccess.Answer {
 	case rejected:
 		l.After, l.Harm = "it is rejected", "finished work counts as failed"
+		l.IsNote = is.OnSuccess.MayBeIntended
 	case unanswered:
 		l.After, l.Harm = "it is not", "the broker delivers it again"
 	default:

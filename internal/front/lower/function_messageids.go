@@ -115,7 +115,7 @@ func (s *idSearch) visitMaker(call *ssa.Call) {
 	switch {
 	case isIDSetter(callee) && len(args) == 1:
 		s.add(args[0])
-	case option.Purpose == catalog.MessageKey: // the broker recognizes a copy in another way, as for asynq.Unique
+	case option.Purpose == catalog.MessageKey, catalog.SequenceChecks.Has(callee.Package + "." + callee.Name): // the broker refuses a copy in another way
 		s.found.IsOpen = true
 	case isConstructor, ssax.BuiltinName(&call.Call) == "append":
 		for _, arg := range args {
