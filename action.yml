@@ -119,7 +119,7 @@ runs:
         GOTOOLCHAIN: ${{ steps.build.outputs.toolchain }}
         # The compiler is faster with fewer collections. The limit applies to each of its processes.
         GOGC: "800"
-        GOMEMLIMIT: 1GiB
+        GOMEMLIMIT: 2GiB
       run: |
         GOOS=$(go env GOHOSTOS) GOARCH=$(go env GOHOSTARCH) GOWORK=off go build -C "$ACTION_PATH" -o "$RUNNER_TEMP/$FILE" ./cmd/deliverylint
     # This precedes the run, so that neither findings nor a cancellation discard the build.
@@ -248,7 +248,7 @@ runs:
         (
           unset REVIEWDOG_GITHUB_API_TOKEN CC GO386 GOAMD64 GOARM GOARM64 GOEXPERIMENT GOFIPS140 GOPPC64 GORISCV64
           # That module pins the version with which the suggestions are tested.
-          GOOS=$(go env GOHOSTOS) GOARCH=$(go env GOHOSTARCH) GOWORK=off GOGC=800 GOMEMLIMIT=1GiB \
+          GOOS=$(go env GOHOSTOS) GOARCH=$(go env GOHOSTARCH) GOWORK=off GOGC=800 GOMEMLIMIT=2GiB \
             go build -C "$ACTION_PATH/test/report" -o "$reviewdog" github.com/reviewdog/reviewdog/cmd/reviewdog
         ) || give_up "reviewdog could not be built"
         "$reviewdog" -f=rdjson -name=deliverylint -reporter=github-pr-review -filter-mode=nofilter < "$comments" || give_up "reviewdog could not post them"
