@@ -25,9 +25,12 @@ func TestSlowUnorderedTopic(t *testing.T) {
 	}
 	const sends = "func Send() {\n(&kafka.Writer{Topic: `clicks`}).WriteMessages(nil, kafka.Message{})\n" +
 		"(&kafka.Writer{Topic: `orders`}).WriteMessages(nil, kafka.Message{})\n}\n"
-	writePackage(t, dir, "shop", sends+"func Setup() {\n"+topics+"}\n")
+	const handler = "func Read_TOPIC() {\nr := kafka.NewReader(kafka.ReaderConfig{Topic: `TOPIC`, GroupID: `shop`})\n" +
+		"for {\nm, _ := r.FetchMessage(nil)\ndb.Exec(`UPDATE TOPIC SET name = $2 WHERE id = $1`, m.Key, m.Value)\n}\n}\n"
+	users := sends + strings.ReplaceAll(handler, "TOPIC", "clicks") + strings.ReplaceAll(handler, "TOPIC", "orders")
+	writePackage(t, dir, "shop", users+"func Setup() {\n"+topics+"}\n")
 	commitAll(t, dir)
-	writePackage(t, dir, "shop", sends+"func Setup() {\n"+strings.ReplaceAll(topics, "1", "4")+"}\n")
+	writePackage(t, dir, "shop", users+"func Setup() {\n"+strings.ReplaceAll(topics, "1", "4")+"}\n")
 	found := run(t, deliverylint.Config{Dir: dir, Compare: "HEAD"}).Findings
 	if len(found) != 1 || !strings.HasPrefix(found[0].Message, "the topic orders ") {
 		t.Errorf("got %v, want one finding about orders", found)

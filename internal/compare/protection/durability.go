@@ -102,7 +102,7 @@ func weakenedDeclarations(oldFlows, newFlows []Flow) (losses []Loss) {
 		case g.Publishes:
 			l.Rule = rulename.PublishOutsideTx
 		case g.Orders:
-			l.Rule, l.IsNote = rulename.AssignState, !publishesWithoutKey(newFlows, now[j].Name)
+			l.Rule, l.IsNote = rulename.AssignState, !needsOnePartition(newFlows, now[j].Name)
 		}
 		if name := old[i].Name; name != "" {
 			l.Subject += " " + name
@@ -113,11 +113,27 @@ func weakenedDeclarations(oldFlows, newFlows []Flow) (losses []Loss) {
 	return losses
 }
 
-// publishesWithoutKey reports whether a flow publishes to the named topic without a key that chooses the partition.
-// Otherwise the keys may keep all the order that the consumers need.
-func publishesWithoutKey(flows []Flow, topic string) bool {
+// needsOnePartition reports whether a flow publishes to the named topic without a key that chooses the
+// partition, and a handler of the topic makes a change that may depend on the order of its messages.
+func needsOnePartition(flows []Flow, topic string) bool {
 	lacksKey := func(s *Step) bool { return s.Role == publish && s.Target == topic && len(s.Partition.Via) == 0 }
-	return topic != "" && len(find(flows, lacksKey)) > 0
+	needsOrder := func(f Flow) bool { return slices.Contains(f.Topics, topic) && f.mayDependOnOrder() }
+	return len(find(flows, lacksKey)) > 0 && slices.ContainsFunc(flows, needsOrder)
+}
+
+// mayDependOnOrder reports whether f overwrites a value, or inserts into several tables, whose rows may refer to each other.
+func (f *Flow) mayDependOnOrder() bool {
+	var tables []string
+	for i := range f.Steps {
+		switch s := &f.Steps[i]; {
+		case s.Role != change, s.Auxiliary, s.Commutes:
+		case s.Verb != verbInsert, s.Conflict == sqltext.ConflictUpdate:
+			return true
+		default:
+			tables = append(tables, s.Target)
+		}
+	}
+	return len(sorted(tables)) > 1
 }
 
 // matchDeclarations pairs the declarations of two revisions. Those of equal strength come first, so that

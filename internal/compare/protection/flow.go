@@ -31,6 +31,8 @@ type Flow struct {
 	Omitted []Call
 	// Isolated reports whether a transaction may run above read committed.
 	Isolated bool
+	// Topics lists those of a handler, if all are known.
+	Topics []string
 	// Limit is set if the broker appears to stop delivering the messages of a handler.
 	Limit *DeliveryLimit
 	// Declarations holds those of a whole program. Such a flow has nothing else.

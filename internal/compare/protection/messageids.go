@@ -121,7 +121,7 @@ func (x *extractor) kindOf(id setID, origins valueflow.Origins) idKind {
 		return unknownID
 	case hasOtherPart && !id.IsGenerated: // the random value may be a fallback, or only share a struct or map with the ID
 		return unknownID
-	case hasOtherPart && passesThrough(x.mayChooseArgument):
+	case origins.IsPartial, hasOtherPart && passesThrough(x.mayChooseArgument): // a library may use it only as a default
 		return unknownID
 	}
 	return randomID

@@ -9,6 +9,7 @@ import (
 	"github.com/deliverylint/deliverylint/internal/know/catalog"
 	"github.com/deliverylint/deliverylint/internal/program/handlers"
 	"github.com/deliverylint/deliverylint/internal/program/outcome"
+	"github.com/deliverylint/deliverylint/internal/program/worker"
 	"github.com/deliverylint/deliverylint/internal/query/paths"
 	"github.com/deliverylint/deliverylint/internal/result/rulename"
 )
@@ -42,11 +43,11 @@ func (b *builder) followUpOf(o *occurrence) FollowUp {
 		return FollowUp{}
 	}
 	i := slices.IndexFunc(b.steps, func(earlier *occurrence) bool { return b.isCommittedBefore(earlier, o) })
-	if i < 0 || lifetime == outcome.OfRequest && b.detachesRequests() {
+	if i < 0 || b.mayRecover(b.steps[i], o) || lifetime == outcome.OfRequest && b.detachesRequests() {
 		return FollowUp{}
 	}
 	level, _ := ir.CommonPrefix(b.steps[i].path, o.path)
-	isInGoroutine := slices.ContainsFunc(o.path[level:], func(c ir.Call) bool { return c.Node.StartsGoroutine() })
+	isInGoroutine := slices.ContainsFunc(o.path[level:], func(c ir.Call) bool { return c.Node.Kind == ir.NodeGo })
 	return FollowUp{lifetime, b.lifetimeAt(b.steps[i].path), isInGoroutine}
 }
 
@@ -76,6 +77,14 @@ func (b *builder) mayBeLeftOut(o *occurrence) bool {
 	isStored := slices.ContainsFunc(b.steps, func(other *occurrence) bool { return other.Role == outbox })
 	isExpendable := slices.ContainsFunc(o.path, func(c ir.Call) bool { return c.Func.Expendable != "" })
 	return delivery == catalog.BestEffort || delivery == catalog.Repaired || isStored || isExpendable
+}
+
+// mayRecover reports whether other code may make up for a failure of o, which follows write: a sweeper
+// of the written table, or a further write that only that failure leads to.
+func (b *builder) mayRecover(write, o *occurrence) bool {
+	sweeps := func(w *worker.Worker) bool { return w.HasSend && sameTable(w.Table.Name, write.Target) }
+	compensates := func(next *occurrence) bool { return next != o && next.Role.writes() && b.isRemedy(o, next) }
+	return slices.ContainsFunc(b.Recovery.Workers(), sweeps) || slices.ContainsFunc(b.steps, compensates)
 }
 
 // isCommittedBefore reports whether o may run after write has changed a row for good.

@@ -24,7 +24,7 @@ type Success struct {
 	Answer successAnswer
 	// At is the call that does so, if there is one.
 	At []Call
-	// MayBeIntended reports whether the handler acknowledges other messages, so that it may give up this one on purpose.
+	// MayBeIntended reports whether the handler acknowledges other messages, so that it may reject this one on purpose.
 	MayBeIntended bool
 }
 
@@ -129,8 +129,7 @@ func (b *builder) answerWithoutAck(path []ir.Call) Success {
 		case end.How == outcome.Exits:
 		case isRefusal && end.How == outcome.Stops && rejectsDelivery(end.At.Node):
 			if success.Answer == unknownAnswer {
-				asksAgain := end.At.Node.Entry.Kind == catalog.Requeue || settle.AlwaysAsksAgain(end.At.Node)
-				success = Success{rejected, b.places(end.At.Path()), !asksAgain && b.acksWithoutError()}
+				success = Success{rejected, b.places(end.At.Path()), b.acksWithoutError()}
 			}
 		case end.Marks == 0 && needsAck:
 			success = Success{Answer: unanswered}

@@ -179,7 +179,7 @@ func (s *idSearch) visitCall(v ssa.Value, call ssa.CallInstruction) {
 
 func (s *idSearch) setHeader(key, value ssa.Value) {
 	switch name, isConstant := ssax.StringConst(key); {
-	case !isConstant:
+	case !isConstant, catalog.SequenceChecks.Has(name):
 		s.found.IsOpen = true
 	case catalog.MessageIDSetters.Has(name):
 		s.add(value)

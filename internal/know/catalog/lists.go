@@ -316,7 +316,7 @@ const (
 	MessageIDPackages    List = "message-id-packages"   // are the clients that send such an ID (package)
 	MessageIDHolders     List = "message-id-holders"    // are their messages, headers and options that can hold it (qualified)
 	MessageIDSetters     List = "message-id-setters"    // are the functions, methods and fields that set it, as package.Name, and its headers
-	SequenceChecks       List = "sequence-checks"       // are the options that refuse a copy by its place in the stream, as package.Name
+	SequenceChecks       List = "sequence-checks"       // are the options that refuse a copy by its place in the stream, as package.Name, and their headers
 	ContentDeduplicators List = "content-deduplicators" // are the brokers that may compare the bodies of messages without it
 )
 

@@ -459,7 +459,7 @@ message-id-setters:
   - github.com/aws/aws-sdk-go/service/sns.MessageDeduplicationId
   - github.com/aws/aws-sdk-go/service/sns.SetMessageDeduplicationId
   - github.com/Azure/azure-sdk-for-go/sdk/messaging/azservicebus.MessageID
-sequence-checks: [github.com/nats-io/nats.go.ExpectLast..., github.com/nats-io/nats.go/jetstream.WithExpectLast...]
+sequence-checks: [Nats-Expected-Last-..., github.com/nats-io/nats.go.ExpectLast..., github.com/nats-io/nats.go/jetstream.WithExpectLast...]
 content-deduplicators: [sqs, sns]
 
 # The sources of values that differ in each call.
