@@ -171,7 +171,7 @@ type group struct {
 //   - The family or else the name of f's kind of fault, such as "race", in any other case.
 func (j *Judge) familyOf(f *failure) string {
 	isAlikeDuplicate := func(other *failure) bool {
-		return other.Kind.IsPlainDuplicate && slices.Equal(namesOf(other.results), namesOf(f.results))
+		return other.Kind.IsPlainDuplicate && areAlike(other.results, f.results)
 	}
 	switch {
 	case f.results[0].standsAlone():
@@ -244,7 +244,8 @@ func (j *Judge) frequency(f *failure) (shown, runs int) {
 
 // acceptance returns the first argument of the call of Service.Accept that tolerates g: its wrong
 // results as one set, under the kinds of fault that have shown them. It never shortens those kinds
-// to "fault", which would let a tolerated error cover a crash.
+// to "fault", which would let a tolerated error cover a crash, nor to "redelivery" if the names do not
+// tell a duplicate from a loss.
 func (j *Judge) acceptance(g *group) string {
 	var kinds []string
 	for _, kind := range fault.Table {
@@ -252,7 +253,7 @@ func (j *Judge) acceptance(g *group) string {
 			kinds = append(kinds, kind.Name)
 		}
 	}
-	if g.family == fault.Redelivery.String() && len(kinds) > 1 {
+	if g.family == fault.Redelivery.String() && len(kinds) > 1 && !goBothWays(g.results) {
 		kinds = []string{g.family}
 	}
 	what := strings.Join(namesOf(g.results), together)

@@ -30,7 +30,11 @@ func executionOf(kindName string, kind *fault.Kind, operation string, difference
 		r.Faults = []fault.Fault{{Kind: kind, Operation: optest.ID(operation)}}
 	}
 	for _, name := range differences {
-		d := state.Difference{Source: "orders", Name: name, Text: name}
+		d := state.Difference{Source: "orders", Text: name}
+		if _, field, hasRow := strings.Cut(name, "/"); hasRow { // as in ann/a.n+
+			name = field
+		}
+		d.Name = name
 		switch {
 		case strings.HasPrefix(name, "copies of "):
 			d.Kind = state.Duplicate
@@ -122,6 +126,12 @@ func TestGroups(t *testing.T) {
 		{
 			executions: []execution{duplicate("extra b"), crash("COMMIT", "extra b"), shutdown("extra b"), race("COMMIT", "extra b")},
 			want:       []string{"redelivery: extra b", "race: extra b"},
+		},
+		{
+			executions: []execution{
+				duplicate("ann/a.n-", "bob/a.n+"), crash("COMMIT", "ann/a.n-", "bob/a.n+"), fails("COMMIT", "ann/a.n+", "bob/a.n-"),
+			},
+			want: []string{"crash, duplicate: a.n too high + a.n too low", "failure: a.n too high + a.n too low"},
 		},
 		{
 			executions: []execution{duplicate("extra b"), crash("COMMIT", "extra b", "a.n-")},

@@ -126,6 +126,24 @@ func namesOf(results []wrongResult) (names []string) {
 	return slices.Compact(names)
 }
 
+// goBothWays reports whether one field is too high in some rows and too low in others. The names of such
+// results do not tell a transfer that is made twice from one that is lost.
+func goBothWays(results []wrongResult) bool {
+	return slices.ContainsFunc(results, func(high wrongResult) bool {
+		isOpposite := func(low wrongResult) bool { return low.Name == high.Name && low.Excess() < 0 }
+		return high.Excess() > 0 && slices.ContainsFunc(results, isOpposite)
+	})
+}
+
+// areAlike reports whether two scenarios have the same wrong results. If the names leave that open,
+// the same rows must have the same wrong numbers.
+func areAlike(a, b []wrongResult) bool {
+	isOnlyInA := func(w wrongResult) bool {
+		return w.Excess() != 0 && !slices.ContainsFunc(b, func(other wrongResult) bool { return other.Text == w.Text })
+	}
+	return slices.Equal(namesOf(a), namesOf(b)) && !(goBothWays(a) && slices.ContainsFunc(a, isOnlyInA))
+}
+
 // problem returns the kind of the [Problem] in o.Err. It returns Misuse if o.Err is any other
 // error.
 func (o *Outcome) problem() ProblemKind {
