@@ -162,6 +162,14 @@ type group struct {
 	members []*failure
 }
 
+// admits reports whether f has the wrong results of g. A lost transfer and a doubled one differ, although their names do not.
+func (g *group) admits(f *failure) bool {
+	isOpposed := func(member *failure) bool {
+		return areOpposed(member.results, f.results)
+	}
+	return slices.Equal(namesOf(g.results), namesOf(f.results)) && !slices.ContainsFunc(g.members, isOpposed)
+}
+
 // familyOf returns the family of faults to which the failure f belongs:
 //
 //   - "redelivery", if f's fault delivers a message again, and a plain duplicate has the same wrong
@@ -171,11 +179,16 @@ type group struct {
 //   - The family or else the name of f's kind of fault, such as "race", in any other case.
 func (j *Judge) familyOf(f *failure) string {
 	isAlikeDuplicate := func(other *failure) bool {
-		return other.Kind.IsPlainDuplicate && areAlike(other.results, f.results)
+		return other.Kind.IsPlainDuplicate && slices.Equal(namesOf(other.results), namesOf(f.results))
+	}
+	isOpposedDuplicate := func(other *failure) bool {
+		return isAlikeDuplicate(other) && areOpposed(other.results, f.results)
 	}
 	switch {
 	case f.results[0].standsAlone():
 		return ""
+	case f.Kind.IsIn(fault.AnyFault) && slices.ContainsFunc(j.failed, isOpposedDuplicate): // the transfer is lost, not doubled
+		return fault.AnyFault.String()
 	case f.Kind.IsIn(fault.Redelivery) && slices.ContainsFunc(j.failed, isAlikeDuplicate):
 		return fault.Redelivery.String()
 	case f.Kind.IsIn(fault.AnyFault):
@@ -187,15 +200,13 @@ func (j *Judge) familyOf(f *failure) string {
 // groups groups the failures so far. Each group shows its first plain duplicate, or else the first
 // failure of the kind of fault that comes first in [fault.Table], which starts with the plainest kinds.
 func (j *Judge) groups() (groups []*group) {
-	byKey := map[string]*group{}
 	for _, f := range j.failed {
 		family := j.familyOf(f)
-		key := fmt.Sprintf("%s %q", family, namesOf(f.results))
-		if byKey[key] == nil {
-			byKey[key] = &group{failure: f, family: family}
-			groups = append(groups, byKey[key])
+		i := slices.IndexFunc(groups, func(g *group) bool { return g.family == family && g.admits(f) })
+		if i < 0 {
+			groups, i = append(groups, &group{failure: f, family: family}), len(groups)
 		}
-		g := byKey[key]
+		g := groups[i]
 		g.members = append(g.members, f)
 		isPlainer := f.Kind.IsPlainDuplicate || slices.Index(fault.Table, f.Kind) < slices.Index(fault.Table, g.Kind)
 		if isPlainer && !g.Kind.IsPlainDuplicate {

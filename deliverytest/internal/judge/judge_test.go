@@ -31,8 +31,8 @@ func executionOf(kindName string, kind *fault.Kind, operation string, difference
 	}
 	for _, name := range differences {
 		d := state.Difference{Source: "orders", Text: name}
-		if _, field, hasRow := strings.Cut(name, "/"); hasRow { // as in ann/a.n+
-			name = field
+		if row, field, hasRow := strings.Cut(name, "/"); hasRow { // as in ann/a.n+
+			d.Row, name = row, field
 		}
 		d.Name = name
 		switch {
@@ -132,6 +132,10 @@ func TestGroups(t *testing.T) {
 				duplicate("ann/a.n-", "bob/a.n+"), crash("COMMIT", "ann/a.n-", "bob/a.n+"), fails("COMMIT", "ann/a.n+", "bob/a.n-"),
 			},
 			want: []string{"crash, duplicate: a.n too high + a.n too low", "failure: a.n too high + a.n too low"},
+		},
+		{
+			executions: []execution{crash("COMMIT", "ann/a.n-", "bob/a.n+"), fails("COMMIT", "ann/a.n+", "bob/a.n-")},
+			want:       []string{"crash: a.n too high + a.n too low", "failure: a.n too high + a.n too low"},
 		},
 		{
 			executions: []execution{duplicate("extra b"), crash("COMMIT", "extra b", "a.n-")},

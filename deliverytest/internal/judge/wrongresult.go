@@ -135,13 +135,15 @@ func goBothWays(results []wrongResult) bool {
 	})
 }
 
-// areAlike reports whether two scenarios have the same wrong results. If the names leave that open,
-// the same rows must have the same wrong numbers.
-func areAlike(a, b []wrongResult) bool {
-	isOnlyInA := func(w wrongResult) bool {
-		return w.Excess() != 0 && !slices.ContainsFunc(b, func(other wrongResult) bool { return other.Text == w.Text })
+// areOpposed reports whether two scenarios move a transfer's amount in opposite directions: their results go
+// both ways, and one row is too high in one scenario and too low in the other.
+func areOpposed(a, b []wrongResult) bool {
+	hasOpposite := func(w wrongResult) bool {
+		return slices.ContainsFunc(b, func(other wrongResult) bool {
+			return other.Name == w.Name && other.Row == w.Row && other.Excess()*w.Excess() < 0
+		})
 	}
-	return slices.Equal(namesOf(a), namesOf(b)) && !(goBothWays(a) && slices.ContainsFunc(a, isOnlyInA))
+	return goBothWays(a) && slices.ContainsFunc(a, hasOpposite)
 }
 
 // problem returns the kind of the [Problem] in o.Err. It returns Misuse if o.Err is any other

@@ -35,6 +35,8 @@ type Difference struct {
 	Source string
 	// Field is the name of the field that differs if Kind is Changed, and is otherwise empty.
 	Field string
+	// Row says which row has that field, such as `id = "ann"`. It is empty if all its fields differ.
+	Row string
 	// Got is the actual value of a changed field, as JSON. It is empty if the field is absent, or
 	// if the difference is that the field refers to the wrong row by a generated ID.
 	Got string
@@ -237,7 +239,8 @@ func (ph *Placeholders) compare(want, got Snapshot, duplicates map[entryKey][]ID
 				Want:   e.Row[field],
 				Name:   e.Source + "." + field,
 			}
-			d.Text = ph.describeChange(d, e, fields)
+			d.Row = ph.nameRow(e, fields)
+			d.Text = describeChange(d)
 			list = append(list, d)
 		}
 		extra = slices.Delete(extra, i, i+1)

@@ -154,16 +154,21 @@ func (ph *Placeholders) describe(kind Kind, e Entry, want Snapshot) string {
 	return fmt.Sprintf("%s %s %s", e.Source, verbs[kind].table, row)
 }
 
-// describeChange returns a clause about the changed field d of the expected entry e, such as
-// `wallets.cents where id = "ann": got 0, want 100`. It names the row by a field that is not among
-// the changed fields.
-func (ph *Placeholders) describeChange(d Difference, e Entry, changed []string) string {
-	name := d.Name
+// nameRow identifies the expected entry e by a field that is not among the changed fields.
+func (ph *Placeholders) nameRow(e Entry, changed []string) string {
 	for _, field := range ph.fieldsByInterest(e, nil) {
 		if !slices.Contains(changed, field) {
-			name += " where " + field + " = " + Short(e.Row[field])
-			break
+			return field + " = " + Short(e.Row[field])
 		}
+	}
+	return ""
+}
+
+// describeChange returns a clause about the changed field d, such as `wallets.cents where id = "ann": got 0, want 100`.
+func describeChange(d Difference) string {
+	name := d.Name
+	if d.Row != "" {
+		name += " where " + d.Row
 	}
 	return fmt.Sprintf("%s: got %s, want %s", name, showValue(d.Got), showValue(d.Want))
 }
