@@ -142,7 +142,7 @@ func TestOperationsOfStreams(t *testing.T) {
 
 	for commands, want := range map[string]string{
 		"EVAL redis.call('XADD','new','*','n',1) 0": "in a Lua script", "EVAL return(1) 1 s": "in a Lua script",
-		"MULTI; XPENDING s g": "in a transaction", "XREAD STREAMS s 0": "(XREAD)", "XADD s *": "without fields",
+		"MULTI; XPENDING s g": "in a transaction", "XREAD STREAMS s 0": "with XREAD,", "XADD s *": "without fields",
 		"XREADGROUP GROUP g a CLAIM 1 STREAMS s >": "not supported", "XREADGROUP": "not valid", "XADD": "without fields",
 	} {
 		p := newProcess(t, s, nil)
